@@ -136,12 +136,15 @@ lockstep_unity_group(programs host_support program files/dirty_pages files/file_
   kernel/output kernel/process_lifecycle kernel/signals kernel/stall_detector kernel/symbols
   kernel/thread kernel/timers kernel/vdso_image net/address net/interfaces net/network net/resolver
   net/socket net/socket_options net/socket_tables sandbox/confinement sandbox/exec sandbox/launch
-  sandbox/machine snapshot/startup)
-lockstep_unity_group(programs sandbox/overlay_mounts sandbox/seccomp_filter snapshot/fork_server
-  snapshot/prng_state_patch syscalls/attributes syscalls/clocks syscalls/datagrams
+  sandbox/machine kernel/startup)
+lockstep_unity_group(programs sandbox/overlay_mounts sandbox/seccomp_filter
+  syscalls/attributes syscalls/clocks syscalls/datagrams
   syscalls/directories syscalls/futex syscalls/interfaces syscalls/locks syscalls/machine
   syscalls/open syscalls/paths syscalls/poll syscalls/processes syscalls/read syscalls/signals
   syscalls/sockets syscalls/stat syscalls/sync syscalls/timers syscalls/unix_sockets syscalls/write)
+lockstep_unity_group(programs copies/arena copies/call_effects copies/call_recorder
+  copies/copied_start copies/copy_store copies/memory_image copies/process_image
+  copies/recorded_start copies/recording copies/stand_ins copies/start)
 lockstep_unity_group(programs net/tls_end net/tls_library)
 lockstep_unity_group(programs kernel/hardware_emulation kernel/spin_loop sandbox/supervisor
   sandbox/traced_thread syscalls/table)
@@ -200,3 +203,4 @@ lockstep_compile_alone(formats syntax/toml_parser)
 lockstep_unity_group(harness/directed orders data_comparison interleavings load_shrinking
   serial_oracle window_search)
 lockstep_unity_group(programs/deployment/directed conductor change_queries changed_data job_turns)
+lockstep_unity_group(tests/programs copies/copies_test copies/runtimes_test)

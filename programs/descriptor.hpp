@@ -28,6 +28,7 @@ class Descriptor {
   explicit operator bool() const { return number_ >= 0; }
   int number() const { return number_; }
   int release() { return std::exchange(number_, -1); }
+  bool is_read_only() const { return (::fcntl(number_, F_GETFL) & O_ACCMODE) == O_RDONLY; }
   Descriptor duplicate() const { return Descriptor(::fcntl(number_, F_DUPFD_CLOEXEC, 0)); }
   /// Waits for any InheritanceGuard, so that no child of another thread keeps the file open.
   void close();

@@ -18,7 +18,7 @@ Result<void> check_host_support() {
   program.argv = {"/bin/true"};
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
-  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *exec_args);
+  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits);
   if (!machine) return fail(machine.error());
   if (const Result<void> started = (*machine)->supervisor->start(*exec_args); !started)
     return started;
@@ -34,7 +34,7 @@ Result<void> check_host_support() {
 
 std::string missing_host_feature() {
   Run run;
-  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, "");
+  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits);
   return machine ? (*machine)->supervisor->missing_feature() : machine.error().text;
 }
 

@@ -2,16 +2,13 @@
 #include "programs/program.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <atomic>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/vdso_image.hpp"
-#include "programs/net/resolver.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::programs {
@@ -20,28 +17,10 @@ namespace {
 /// A file on the simulated disk. If it is missing, a fault has replaced the disk by an empty one.
 constexpr const char* disk_marker = "real-programs";
 
-/// Two startups with the same key have the same result. Of the files that the program reads, the
-/// key covers only those that its command names.
-std::string reuse_key_of(const Env& env, const Run& run, const Program& program,
-                         const std::string& exec_args) {
-  std::string all =
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", exec_args,
-                  program.data + program.container.value_or(Container()).root, env.name(),
-                  nanos(env.steady_now()), nanos(env.wall_now()), hosts_file(run.hosts()));
-  for (const std::string& word : program.argv) {
-    struct stat file{};
-    if (::stat((std::filesystem::path(program.working_directory) / word).c_str(), &file) != 0)
-      continue;
-    all += fmt::format("{} {} {} {}\n", file.st_ino, file.st_size, file.st_mtim.tv_sec,
-                       file.st_mtim.tv_nsec);
-  }
-  return all;
-}
-
-/// A machine that has started a program, or has a snapshot to fork it from.
 struct StartedProgram {
   Machine* machine = nullptr;
   Descriptor page_file;
+  std::unique_ptr<Start> start;
 };
 
 /// Decides what the node's last power loss has left of its writes, if it tore them.
@@ -54,21 +33,18 @@ std::optional<Random> tearing_of(sim::Node& node) {
 Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
-  // A syscall log must include the startup, so such a run does not use a snapshot.
-  const std::string reuse_key = run.on_call ? "" : reuse_key_of(env, run, program, *exec_args);
-  const Result<Machine*> machine = run.machines().boot(env.id(), run.limits, reuse_key,
-                                                       env.wall_now().time_since_epoch(), program);
+  const Result<Machine*> machine =
+      run.machines().boot(env.id(), run.limits, env.wall_now().time_since_epoch(), program);
   if (!machine) return fail(machine.error());
   auto& node = static_cast<sim::Node&>(env);
   (*machine)->recover_from(node.lost_power_at(), tearing_of(node));
   Supervisor& supervisor = *(*machine)->supervisor;
-  if ((*machine)->is_new && supervisor.snapshot())
-    return StartedProgram{*machine, supervisor.snapshot()->page_file.duplicate()};
+  std::unique_ptr<Start> start = choose_start(env, run, **machine, program, *exec_args);
   Result<Descriptor> page_file = make_page_file();
   if (!page_file) return fail(page_file.error());
-  const Result<void> started = supervisor.start(*exec_args);
+  const Result<void> started = supervisor.start(*exec_args, start->reports_all_calls());
   if (!started) return fail(started.error());
-  return StartedProgram{*machine, std::move(*page_file)};
+  return StartedProgram{*machine, std::move(*page_file), std::move(start)};
 }
 
 Task<void> mark_disk(Env& env) {
@@ -91,8 +67,15 @@ Run::Run() {
 Run::~Run() = default;
 
 Machines& Run::machines() {
-  if (!machines_) machines_ = std::make_unique<Machines>(start_mode);
+  if (!machines_) machines_ = std::make_unique<Machines>();
   return *machines_;
+}
+
+void Run::on_load_begins() {
+  if (!std::exchange(awaits_load, false)) return;
+  for (const auto& [node, machine] : machines().all()) {
+    if (machine.kernel != nullptr) machine.kernel->start().finish("");
+  }
 }
 
 Activity Run::activity_of(NodeId node) const {
@@ -124,7 +107,8 @@ Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program) {
     run.give_up(env.name() + ": " + name + " cannot be started: " + launched.error().text);
     co_return fail(ErrorCode::unsupported, run.undecided());
   }
-  Kernel kernel(env, run, *launched->machine, std::move(launched->page_file));
+  Kernel kernel(env, run, *launched->machine, std::move(launched->page_file),
+                std::move(launched->start));
   if (!program.has_linux_aio) kernel.async_io().disable();
   Result<ExitStatus> ended = co_await kernel.run();
   co_return ended;

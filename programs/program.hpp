@@ -42,7 +42,8 @@ struct Program {
   bool is_unprivileged = false;  // Run it as `unprivileged_id` if Lockstep runs as root.
   /// If it is set, all paths are in the container. A node gets a new disk when this changes.
   std::optional<Container> container{};
-  bool has_linux_aio = true;  // Without it, io_setup fails with ENOSYS.
+  bool has_linux_aio = true;   // Without it, io_setup fails with ENOSYS.
+  bool may_be_copied = false;  // see StartMode
 };
 
 constexpr const char* data_dir = "/var/tmp/lockstep-data";
@@ -146,7 +147,7 @@ struct Activity {
 class Machines;
 class PathResolver;
 
-/// Whether a program may be forked from a process that an earlier run has started. That is faster,
+/// Whether a program may be copied from an earlier run (copies/start.hpp). That is faster,
 /// but it hides whatever differs between two starts.
 enum class StartMode : std::uint8_t { may_copy, fresh };
 
@@ -159,7 +160,7 @@ class Run {
   Run& operator=(const Run&) = delete;
 
   Limits limits;
-  RunAttempt* attempt = nullptr;  // Without it, the run cannot start over.
+  RunAttempt* attempt = nullptr;               // Without it, the run cannot start over.
   StartMode start_mode = StartMode::may_copy;  // Set it before the first program starts.
   /// Called for each line before its writer continues, so a fault that is scheduled for the current
   /// time occurs at exactly that point. It must not be changed once the World runs.
@@ -223,6 +224,10 @@ class Run {
   void give_up(std::string why) {
     if (undecided_.empty()) undecided_ = std::move(why);
   }
+
+  /// If there is a load, the start of the programs lasts until it begins.
+  bool awaits_load = false;
+  void on_load_begins();
 
   /// All zeros if no program runs on the node.
   Activity activity_of(NodeId node) const;

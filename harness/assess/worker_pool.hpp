@@ -1,6 +1,5 @@
 #pragma once
-// Threads that outlive a batch of tasks. Each thread keeps the fork servers of the programs that it
-// has run, so a new thread would have to start every program again.
+// Threads that outlive a batch of tasks.
 
 #include <atomic>
 #include <barrier>

@@ -24,6 +24,7 @@ std::optional<std::vector<MemoryAccess>> accesses_of(std::string_view code,
 
 /// The vector and floating-point registers of a thread that is stopped under ptrace.
 std::string vector_registers(int tid);
+bool set_vector_registers(int tid, const std::string& state);
 
 /// The offset of bytes in `code` that make a syscall.
 std::size_t find_syscall_instruction(std::string_view code);
@@ -44,5 +45,15 @@ constexpr std::uint64_t detour_reach = std::uint64_t{1} << 30;
 /// is the new code at `detours`, and the others jump to it. All positions are addresses.
 std::vector<CodePatch> detour_patches(const std::vector<CodeSite>& sites, std::uint64_t detours,
                                       std::uint64_t emulator);
+
+/// A loop that waits in an intercepted call, and then makes the call in the Mailbox. The numbers
+/// are offsets in it.
+struct StandInCode {
+  std::string_view bytes;  // Without any, programs are not copied.
+  std::size_t after_wait = 0;
+  std::size_t signal_handler = 0;
+  std::size_t signal_return = 0;
+};
+StandInCode stand_in_code();
 
 }  // namespace lockstep::programs::arch

@@ -24,4 +24,12 @@ std::vector<CodePatch> detour_patches(const std::vector<CodeSite>&, std::uint64_
   return {};
 }
 
+bool set_vector_registers(int, const std::string&) {
+  return false;
+}
+
+StandInCode stand_in_code() {
+  return {};
+}
+
 }  // namespace lockstep::programs::arch

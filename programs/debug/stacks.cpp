@@ -153,8 +153,10 @@ CallStack stack_of(Kernel& kernel, Thread& thread) {
 
 void Kernel::announce_request(Thread& thread) {
   if (!run_.before_request) return;
-  run_.before_request(env_, {thread.process->node_pid, thread.serial},
-                      [&] { return stack_of(*this, thread); });
+  run_.before_request(env_, {thread.process->node_pid, thread.serial}, [&] {
+    start_->finish("its stack is read");
+    return finished_ ? CallStack() : stack_of(*this, thread);
+  });
 }
 
 }  // namespace lockstep::programs

@@ -27,14 +27,19 @@ NodeFiles::NodeFiles(PathResolver paths, FileTimes& shared_times, Duration start
   }
 }
 
-std::optional<struct statx> NodeFiles::simulated_status(const Location& file) const {
+std::optional<struct statx> NodeFiles::simulated_status(const Location& file) {
   if (!file.exists() || !file.is_writable()) return std::nullopt;
   // Directories such as /tmp change on the host all the time, and mount points are new in each run.
   const FileTimes::Times of_untouched_directory{start_date_, start_date_, start_date_, start_date_};
   const FileTimes::Times* times = times_for(file).find(file);
   if (times == nullptr && file.is(S_IFDIR)) times = &of_untouched_directory;
-  if (times == nullptr) return std::nullopt;
   struct statx status = file.status;
+  if (file.is_private()) {  // A copied program remembers the device numbers of an earlier run.
+    const auto next = static_cast<std::uint32_t>(shared_device_minor + 1 + devices_.size());
+    status.stx_dev_major = 0;
+    status.stx_dev_minor = devices_.try_emplace(file.id().device, next).first->second;
+  }
+  if (times == nullptr) return file.is_private() ? std::optional(status) : std::nullopt;
   status.stx_atime = to_timestamp(times->accessed);
   status.stx_mtime = to_timestamp(times->modified);
   status.stx_ctime = to_timestamp(times->changed);

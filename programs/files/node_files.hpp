@@ -3,6 +3,7 @@
 // and keeps what the kernel cannot know: simulated timestamps, and what a power loss would undo.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -30,7 +31,11 @@ class NodeFiles {
 
   PathResolver& paths() { return paths_; }
   /// What `stat` must return instead of the kernel's answer; none if that answer is right.
-  std::optional<struct statx> simulated_status(const Location& file) const;
+  std::optional<struct statx> simulated_status(const Location& file);
+  /// Whether `simulated_status` has yet to give the file's device a number.
+  bool has_new_device(const Location& file) const {
+    return file.exists() && file.is_private() && !devices_.contains(file.id().device);
+  }
   /// Whether no program has created or changed the file.
   bool is_from_host(const Location& file) const;
   /// Whether it is in a shared bind mount, and no program has changed it. For a missing file, its
@@ -77,6 +82,7 @@ class NodeFiles {
   std::set<std::string> created_in_memory_;
   std::set<std::string> written_paths_;
   std::set<FileId> own_sockets_;
+  std::map<std::uint64_t, std::uint32_t> devices_;  // the simulated minor number of each real one
 };
 
 }  // namespace lockstep::programs

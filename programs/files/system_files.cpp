@@ -37,7 +37,6 @@ std::string uuid_from(Random& random) {
 }
 
 std::string new_uuid(Kernel& kernel) {
-  if (Startup* const startup = kernel.startup()) startup->is_repeatable = false;
   return uuid_from(kernel.env().random());
 }
 

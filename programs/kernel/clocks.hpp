@@ -35,6 +35,10 @@ class Clocks {
   bool may_continue() const { return page_->now < page_->horizon; }
   const TimePage& state() const { return *page_; }
   void set(const TimePage& state) { *page_ = state; }
+  Mailbox& mailbox() {
+    char* const page = reinterpret_cast<char*>(page_);
+    return *reinterpret_cast<Mailbox*>(page + (mailbox_address - time_page_address));
+  }
   void seed_hardware(std::uint64_t seed) { page_->random_seed = seed; }
   void resume_streak(const ReadingStreak& streak) { page_->streak = streak; }
 

@@ -9,15 +9,18 @@
 
 #include "programs/kernel/scheduler.hpp"
 #include "programs/kernel/signals.hpp"
+#include "programs/kernel/startup.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::programs {
 
-Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file)
+Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file,
+               std::unique_ptr<Start> start)
     : env_(env),
       run_(run),
       machine_(machine),
       supervisor_(*machine.supervisor),
+      start_(std::move(start)),
       clocks_(env, std::move(page_file)),
       output_(env, run, supervisor_, refusals_),
       seed_(env.random().next()),
@@ -30,6 +33,7 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file)
   for (const int pipe : {supervisor_.output(), supervisor_.errors()}) network_.watch_output(pipe);
   machine_.kernel = this;
   node().set_hooks(this);
+  start_->attach(*this);
 }
 
 Kernel::~Kernel() {
@@ -44,9 +48,6 @@ sim::Admission Kernel::admit(NodeId from, Ports ports, std::size_t queued) {
 }
 
 Task<Result<ExitStatus>> Kernel::run() {
-  const Startup* const snapshot = is_starting_ ? supervisor_.snapshot() : nullptr;
-  if (snapshot && !start_from_snapshot(*snapshot))
-    co_return fail(ErrorCode::unsupported, run_.undecided());
   clocks_.seed_hardware(mix64(seed_));
   Thread* const first = wait_for_syscall(nullptr, PendingClone());
   if (first && !first->borrow(1)) {
@@ -66,36 +67,6 @@ Task<Result<ExitStatus>> Kernel::run() {
   co_return ending;
 }
 
-bool Kernel::start_from_snapshot(const Startup& snapshot) {
-  is_starting_ = false;
-  started_ = is_ahead_ = true;
-  clocks_.set(snapshot.clocks);
-  calls_ = snapshot.calls;
-  refusals_ = snapshot.refusals;
-  startup_.turns = {env_.steady_now()};  // the time at which the program started
-  startup_.turns.insert(startup_.turns.end(), snapshot.turns.begin(), snapshot.turns.end());
-  if (supervisor_.start_from_snapshot(env_.random())) return true;
-  run_.give_up(env_.name() + ": cannot fork a copy of its program");
-  return false;
-}
-
-/// `thread` is making the first syscall after the startup. It is null if other threads run too,
-/// which rules out a snapshot.
-void Kernel::finish_startup(Thread* thread) {
-  is_starting_ = false;
-  is_ahead_ = true;
-  if (!thread || run_.on_call || run_.start_mode == StartMode::fresh) return;
-  Startup snapshot;
-  snapshot.turns = startup_.turns;
-  snapshot.clocks = clocks_.state();
-  snapshot.page_file = clocks_.page_file().duplicate();
-  snapshot.calls = calls_ - 1;
-  snapshot.random_reads = std::move(startup_.random_reads);
-  snapshot.refusals = refusals_;
-  snapshot.is_repeatable = startup_.is_repeatable && snapshot.clocks.random_reads == 0;
-  supervisor_.save_snapshot(thread->call, std::move(snapshot));
-}
-
 void Kernel::start_thread(Thread& thread) {
   thread.task = run_thread(thread);
   thread.task.frame().resume();
@@ -105,7 +76,7 @@ Task<void> Kernel::run_thread(Thread& thread) {
   while (!thread.exited && !finished_) {
     while (!thread.in_syscall) co_await thread.woken.wait();
     if (std::exchange(is_ahead_, false)) {
-      for (const SteadyTime turn : startup_.turns) co_await env_.sleep_until(turn);
+      for (const SteadyTime turn : startup_turns_) co_await env_.sleep_until(turn);
       const std::optional<Reply> at_once =
           clocks_.may_continue() ? answer_now(thread) : std::nullopt;
       if (at_once && !finished_) step(thread, *at_once);
@@ -191,6 +162,7 @@ Reply Kernel::interrupted_reply(const Thread& thread) const {
 
 /// Returns nullopt if the syscall has to wait.
 std::optional<Reply> Kernel::answer_now(Thread& thread) {
+  if (const std::optional<Reply> known = start_->known_reply(thread)) return known;
   const Syscall* const call = find_syscall(thread.number());
   const std::optional<Reply> reply = call->now ? call->now(*this, thread) : std::nullopt;
   thread.progress.must_wait = !reply;
@@ -202,6 +174,7 @@ bool Kernel::must_wait_for(Thread& thread, const Location& file) {
   if (file.storage != Storage::shared || state == CallProgress::SharedFile::latency_passed) {
     return false;
   }
+  start_->finish("it uses the shared directory");
   state = CallProgress::SharedFile::latency_due;
   return true;
 }
@@ -219,6 +192,7 @@ void Kernel::step(Thread& thread, Reply reply) {
     thread.streak = clocks_.state().streak;
     if (after_call_) std::exchange(after_call_, nullptr)();
     shared_file_calls_.after_turn();
+    if (!finished_) start_->after_turn();
     if (finished_) return;
     const bool is_in_time = clocks_.charge_call();
     const bool is_alone = callers.size() == 1 && callers.front() == &thread;
@@ -227,11 +201,11 @@ void Kernel::step(Thread& thread, Reply reply) {
     const bool may_continue = is_alone && !signals_ && keeps_turn && thread.stall == 0s;
     const std::optional<Reply> next = may_continue ? answer_now(thread) : std::nullopt;
     if (finished_) return;
-    if (!next && is_starting_) finish_startup(is_alone ? &thread : nullptr);
+    if (!next && std::exchange(is_starting_, false)) is_ahead_ = true;
     if (next && thread.process->is_stopped) thread.progress.reply = next;
     if (!next || thread.process->is_stopped) break;
     if (!is_in_time) {
-      startup_.turns.push_back(clocks_.reached());
+      startup_turns_.push_back(clocks_.reached());
       clocks_.run_ahead();
     }
     reply = *next;

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/copies/start.hpp"
 #include "programs/kernel/async_io.hpp"
 #include "programs/kernel/clocks.hpp"
 #include "programs/kernel/output.hpp"
@@ -34,13 +35,12 @@ namespace lockstep::programs {
 
 class Kernel final : private sim::KernelHooks {
  public:
-  Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file);
+  Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file, std::unique_ptr<Start> start);
   ~Kernel() override;
   Kernel(const Kernel&) = delete;
   Kernel& operator=(const Kernel&) = delete;
 
-  /// Runs until the node's first process ends. The machine must have just started that process, or
-  /// have a snapshot of it.
+  /// Runs until the node's first process ends. The machine must have just started that process.
   Task<Result<ExitStatus>> run();
 
   // The interface for the syscall handlers.
@@ -70,10 +70,7 @@ class Kernel final : private sim::KernelHooks {
   /// The process with that PID in the node, if it runs or is a zombie; else null.
   Process* find_process(int node_pid) const;
   Activity activity() const;
-  /// The record of the first program's startup; null once the startup is over.
-  Startup* startup() { return is_starting_ ? &startup_ : nullptr; }
-  /// Gives the next run a new machine, because a program may leave state that cannot be detected.
-  void prevent_machine_reuse() { supervisor_.mark_dirty(); }
+  Start& start() { return *start_; }
   /// Numbers the futex waits, so that waiters are woken in the order of their arrival.
   std::uint64_t next_wait() { return ++waits_; }
 
@@ -99,6 +96,7 @@ class Kernel final : private sim::KernelHooks {
   void publish();
   /// Notes that a thread of the node may have received a signal.
   void signal_sent() { signals_ = true; }
+  bool may_have_signal(const Thread& thread) const { return signals_ || thread.may_have_signal; }
   /// Lets a stopped process run again, and delivers the signals that it has missed.
   void continue_process(Process& process);
   /// Notes that the call that Linux is about to execute will kill the process.
@@ -138,8 +136,6 @@ class Kernel final : private sim::KernelHooks {
   bool has_several_threads() const;
   void consider_preemption(Thread& thread);
   bool has_competitor(const Thread& thread) const;
-  bool start_from_snapshot(const Startup& snapshot);
-  void finish_startup(Thread* thread);
   void start_thread(Thread& thread);
   std::optional<Reply> answer_now(Thread& thread);
   void step(Thread& thread, Reply reply);
@@ -148,6 +144,7 @@ class Kernel final : private sim::KernelHooks {
   bool exec(Thread& thread);
   Thread* wait_for_syscall(const Process* running, const PendingClone& pending_clone,
                            Thread* may_spin = nullptr);
+  Thread* next_replayed_caller(const PendingClone& pending_clone);
   bool gives_up_on_stall(std::vector<StallDetector>& detectors);
   bool answer_if_refused(const seccomp_notif& call, std::size_t earlier);
   Thread* thread_for(const seccomp_notif& call, const PendingClone& pending_clone);
@@ -162,6 +159,7 @@ class Kernel final : private sim::KernelHooks {
   Run& run_;
   Machine& machine_;
   Supervisor& supervisor_;
+  std::unique_ptr<Start> start_;
   Clocks clocks_;
   RefusalLog refusals_;
   Output output_;
@@ -175,10 +173,10 @@ class Kernel final : private sim::KernelHooks {
   std::function<void()> after_call_;
   bool has_woken_others_ = false;
   bool signals_ = false;
-  bool started_ = false;  // The first execve has succeeded.
-  bool is_starting_;
+  bool started_ = false;   // The first execve has succeeded.
+  bool is_starting_;       // see startup.hpp
   bool is_ahead_ = false;  // The startup is over, and the simulation has yet to catch up.
-  Startup startup_;
+  std::vector<SteadyTime> startup_turns_;  // the times at which the program would have yielded
   bool finished_ = false;
   std::string failure_;
   Signal ended_;

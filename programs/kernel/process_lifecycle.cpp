@@ -15,6 +15,7 @@
 #include "core/cancellation.hpp"
 #include "core/sorting.hpp"
 #include "programs/arch/arch.hpp"
+#include "programs/copies/stand_ins.hpp"
 #include "programs/kernel/hardware_emulation.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/signals.hpp"
@@ -108,6 +109,8 @@ Process* Kernel::find_process(int node_pid) const {
 std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
+  const bool needs_reply = start_->before_turn(thread, reply);
+  if (finished_) return {};
   if (run_.on_call) run_.on_call(env_, describe(thread, reply));
   refusals_.on_call(thread);
   if (thread.progress.shared_file == CallProgress::SharedFile::latency_passed) {
@@ -120,7 +123,7 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   bool has_new_program = false;
   if (number == SYS_execve && reply.by_kernel) {
     has_new_program = exec(thread);
-  } else {
+  } else if (needs_reply) {
     respond(thread, reply);
   }
   if (finished_) return {};
@@ -142,6 +145,7 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
     Thread* const caller = wait_for_syscall(watched, pending_clone, runs_alone ? &thread : nullptr);
     if (finished_) break;
     if (!caller) {  // A signal killed the process.
+      start_->finish("a signal has killed one of its processes");
       end_process(*thread.process, &thread);
       watched = nullptr;
       continue;
@@ -177,12 +181,11 @@ void Kernel::respond(Thread& thread, const Reply& reply) {
 /// Returns false if execve failed, in which case the thread continues in the old program.
 bool Kernel::exec(Thread& thread) {
   Process& process = *thread.process;
-  if (is_starting_) startup_.before_exec(process.pid);
   const auto page_file =
       static_cast<int>(install_descriptor(thread, clocks_.page_file(), false).value);
-  const Result<int> done =
-      follow_exec(supervisor_.listener(), thread.call, process.pid,
-                  seed_ + static_cast<std::uint64_t>(process.node_pid), page_file);
+  const Result<int> done = follow_exec(supervisor_.listener(), thread.call, process.pid,
+                                       seed_ + static_cast<std::uint64_t>(process.node_pid),
+                                       page_file, start_->is_replaying() ? stand_in_entry() : 0);
   if (!done) {
     give_up(thread, "cannot be set up: " + done.error().text);
     return false;
@@ -191,8 +194,10 @@ bool Kernel::exec(Thread& thread) {
     give_up(thread, std::string("cannot be started: ") + std::strerror(*done));
   if (*done != 0) return false;
   started_ = true;
-  run_.host_files().on_executed(
-      host_path_of(files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid))));
+  const std::string executable =
+      host_path_of(files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid)));
+  run_.host_files().on_executed(executable);
+  start_->on_host_file(executable);
   for (auto& other : threads_) {  // execve ends the process's other threads.
     if (other.get() == &thread || other->process != &process || other->exited) continue;
     other->exited = true;
@@ -209,6 +214,7 @@ bool Kernel::exec(Thread& thread) {
 /// Returns the next thread that makes an intercepted syscall, or null if `running` dies first.
 Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pending_clone,
                                  Thread* may_spin) {
+  if (start_->is_replaying()) return next_replayed_caller(pending_clone);
   constexpr int one_second_ms = 1000;
   std::optional<SpinWatch> watch;
   if (may_spin && has_several_threads()) watch.emplace(*may_spin);
@@ -222,9 +228,10 @@ Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pen
     seccomp_notif call{};
     if ((either[0].revents & POLLIN) != 0) {
       if (::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
-      if (maps_library(call)) {
+      const bool is_answered = start_->on_call(call);
+      if (!is_answered && maps_library(call)) {
         emulate_hardware_in_library(listener(), call);
-      } else if (!answer_if_refused(call, refused++)) {
+      } else if (!is_answered && !answer_if_refused(call, refused++)) {
         return thread_for(call, pending_clone);
       }
       if (finished_) return nullptr;
@@ -236,6 +243,13 @@ Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pen
     waited_ms += interval_ms;
     if (waited_ms % one_second_ms == 0 && gives_up_on_stall(detectors)) return nullptr;
   }
+}
+
+Thread* Kernel::next_replayed_caller(const PendingClone& pending_clone) {
+  while (const std::optional<seccomp_notif> call = start_->next_call()) {
+    if (!answer_if_refused(*call, 0)) return thread_for(*call, pending_clone);
+  }
+  return nullptr;
 }
 
 bool Kernel::gives_up_on_stall(std::vector<StallDetector>& detectors) {
@@ -322,6 +336,7 @@ Thread* Kernel::thread_for(const seccomp_notif& call, const PendingClone& pendin
 Process* Kernel::add_process(int pid, Process* parent) {
   auto process = std::make_unique<Process>();
   process->pid = pid;
+  process->start = start_.get();
   process->node_pid = node_pid_of(pid);
   ++running_processes_;
   process->parent = parent;
@@ -385,6 +400,7 @@ void Kernel::on_sigterm() {
 /// at this point, so the handler runs at the same instruction in each run.
 Task<void> Kernel::deliver_sigterm() {
   co_await env_.sleep_for(0s);  // If the node is paused, this waits until it resumes.
+  if (!finished_ && !processes_.empty()) start_->finish("it gets SIGTERM while it starts");
   if (finished_ || processes_.empty()) co_return;
   Process& process = *processes_.front();
   if (process.is_stopped) co_return process.deferred_signals.push_back(SIGTERM);

@@ -15,14 +15,6 @@
 namespace lockstep::programs {
 namespace {
 
-/// The time that the process has spent outside Linux: CPUCLOCK_VIRT in
-/// include/linux/posix-timers.h.
-Duration user_time_of(int pid) {
-  timespec used{};
-  ::clock_gettime(static_cast<clockid_t>(~static_cast<unsigned>(pid) << 3 | 1), &used);
-  return to_duration(used);
-}
-
 std::string read_bytes(const Thread& thread, std::uint64_t address, std::size_t size) {
   std::string bytes(size, '\0');
   bytes.resize(thread.read(address, bytes.data(), size));

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "programs/copies/start.hpp"
+#include "programs/kernel/clocks.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
@@ -16,17 +18,33 @@ Descriptor Thread::borrow(int number) const {
       static_cast<int>(::syscall(SYS_pidfd_getfd, process->pidfd.number(), number, 0)));
 }
 
-std::size_t Thread::read(std::uint64_t from, void* to, std::size_t size) const {
+std::size_t read_memory(int tid, std::uint64_t from, void* to, std::size_t size) {
   const iovec here{to, size};
   const iovec there{pointer_to(from), size};
   return static_cast<std::size_t>(
       std::max<ssize_t>(0, ::process_vm_readv(tid, &here, 1, &there, 1, 0)));
 }
 
-void Thread::write(std::uint64_t to, const void* from, std::size_t size) const {
+std::size_t write_memory(int tid, std::uint64_t to, const void* from, std::size_t size) {
   const iovec here{const_cast<void*>(from), size};
   const iovec there{pointer_to(to), size};
-  (void)::process_vm_writev(tid, &here, 1, &there, 1, 0);
+  return static_cast<std::size_t>(
+      std::max<ssize_t>(0, ::process_vm_writev(tid, &here, 1, &there, 1, 0)));
+}
+
+/// The clock is CPUCLOCK_VIRT in include/linux/posix-timers.h.
+Duration user_time_of(int pid) {
+  timespec used{};
+  ::clock_gettime(static_cast<clockid_t>(~static_cast<unsigned>(pid) << 3 | 1), &used);
+  return to_duration(used);
+}
+
+std::size_t Thread::read(std::uint64_t from, void* to, std::size_t size) const {
+  return process->start->read(*this, from, to, size);
+}
+
+void Thread::write(std::uint64_t to, const void* from, std::size_t size) const {
+  process->start->write(*this, to, from, size);
 }
 
 std::string Thread::text(std::uint64_t from, std::size_t longest) const {

@@ -43,10 +43,13 @@ struct SimulatedIds {
   std::uint32_t saved = 0;
 };
 
+class Start;
+
 struct Process {
   int pid = 0;       // in Lockstep's PID namespace
   int node_pid = 0;  // in the node's PID namespace
   Descriptor pidfd;
+  Start* start = nullptr;  // of the node's program
   Process* parent = nullptr;
   bool exited = false;
   bool reaped = false;                // Its parent has waited for it.
@@ -82,6 +85,9 @@ struct FutexWait {
 struct CallProgress {
   enum class SharedFile : std::uint8_t { not_used, latency_due, latency_passed };
   SharedFile shared_file = SharedFile::not_used;
+  /// A replay can skip a call that only looks at files which no other node can change.
+  enum class FileUse : std::uint8_t { other, inspects, opens_to_read };
+  FileUse file_use = FileUse::other;
   bool must_wait = false;
   bool was_previewed = false;  // by Tap::before_send
   bool must_yield = false;
@@ -141,6 +147,12 @@ struct Thread {
     if (to) write(to, &value, sizeof value);
   }
 };
+
+/// Both return the number of bytes before the first page that does not allow the access.
+std::size_t read_memory(int tid, std::uint64_t from, void* to, std::size_t size);
+std::size_t write_memory(int tid, std::uint64_t to, const void* from, std::size_t size);
+/// The CPU time that the process has used outside Linux.
+Duration user_time_of(int pid);
 
 /// Translates a PID or thread ID from Lockstep's PID namespace to the node's.
 int node_pid_of(int pid);

@@ -2,6 +2,7 @@
 // The shared page from which real programs read the time without a syscall. It is mapped at the
 // same address in every process of a node, and it is all the state that the vDSO (vdso/) has.
 
+#include <cstddef>
 #include <cstdint>
 
 namespace lockstep::programs {
@@ -38,5 +39,14 @@ constexpr std::uint64_t time_page_address = 0x500000000000;
 constexpr std::uint64_t time_page_size = 4096;
 #endif
 constexpr std::uint64_t vdso_address = time_page_address + time_page_size;
+
+/// The next call of a stand-in (copies/stand_ins.hpp). It is in the time page too.
+struct Mailbox {
+  std::int64_t number;
+  std::uint64_t arguments[6];
+  std::uint64_t structure[4];  // for an argument to point to
+};
+constexpr std::uint64_t mailbox_address = time_page_address + 1024;
+constexpr std::uint64_t mailbox_structure_address = mailbox_address + offsetof(Mailbox, structure);
 
 }  // namespace lockstep::programs

@@ -111,6 +111,7 @@ Task<void> Timers::run(Timer& timer) {
 }
 
 void Timers::expire(Timer& timer, std::uint64_t count) const {
+  kernel_.start().note_input("timer", count);
   if (timer.event) {
     (void)!::write(timer.event.number(), &count, sizeof count);
     return;

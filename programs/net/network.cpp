@@ -207,6 +207,8 @@ Task<void> Network::welcome(std::uint16_t port) {
     const Endpoints ends = endpoints_of(connection->peer(), connection->ports());
     Socket* const listener = listener_for(ends);
     if (!listener) continue;  // it was closed just now
+    if (connection->peer() != kernel_.env().id()) kernel_.start().on_contact();
+    kernel_.start().note_input("accepted", port, ends.peer.ip, ends.peer.port);
     Descriptor theirs;
     Socket& socket = make(theirs);
     socket.unaccepted = std::move(theirs);
@@ -258,6 +260,7 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     }
   }
   const NodeId target = to_itself ? node_behind_localhost(peer) : host->node;
+  if (target != kernel_.env().id()) kernel_.start().on_contact();
   if (const auto& tap = kernel_.shared_run().tap) {
     socket.tap = tap(kernel_.env(), {target, {peer.port, socket.own.port}});
   }
@@ -292,6 +295,7 @@ Task<void> Network::dial(Socket& socket, NodeId to) {
 }
 
 void Network::settle(Socket& socket, int error) {
+  note_input(socket, socket.tls ? "connected with TLS" : "connected", error);
   socket.error = error;
   socket.settled = true;
   if (socket.connecting && error != 0) {
@@ -310,6 +314,7 @@ void Network::settle(Socket& socket, int error) {
 }
 
 void Network::break_connection(Socket& socket, int error) {
+  note_input(socket, "broken", error);
   socket.error = error;
   ::epoll_ctl(wires_.number(), EPOLL_CTL_DEL, socket.wire.number(), nullptr);
   socket.wire.close();
@@ -323,6 +328,7 @@ Task<void> Network::pump(Socket& socket) {
   const int wire = socket.wire.number();
   for (;;) {
     const auto frame = co_await socket.connection->receive();
+    note_input(socket, frame ? "frame" : "end");
     if (!frame) break;
     const Bytes* const plain = content_of<Bytes>(*frame);
     if (const TlsSignal* const signal = content_of<TlsSignal>(*frame)) {
@@ -332,6 +338,7 @@ Task<void> Network::pump(Socket& socket) {
     } else {
       if (!plain && !socket.codec) continue;  // not for a real program
       const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
+      note_input(socket, bytes);
       if (socket.tap && (plain || !bytes.empty())) socket.tap->received(bytes);
       if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
       if (socket.tls) {
@@ -376,12 +383,19 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
   }
 }
 
+void Network::note_input(const Socket& socket, std::string_view what, int detail) const {
+  kernel_.start().note_input(socket.own.port, socket.peer.ip, socket.peer.port, what,
+                             static_cast<std::uint64_t>(detail));
+}
+
 void Network::report_message(NodeId to) const {
   const auto& listener = kernel_.shared_run().on_message;
   if (listener) listener(kernel_.env().id(), to);
 }
 
 void Network::deliver(Socket& socket, Address from, const std::string& bytes) {
+  note_input(socket, bytes, from.port);
+  kernel_.start().note_input(from.ip);
   const ssize_t sent = ::send(socket.wire.number(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
   if (sent >= 0) socket.senders.push_back(from);  // else its buffer is full: the datagram is lost
 }

@@ -69,6 +69,7 @@ class Network {
   Task<void> pump(Socket& socket);
   Task<void> send_later(Socket& socket);
   Task<void> receive_datagrams();
+  void note_input(const Socket& socket, std::string_view what, int detail = 0) const;
   void report_message(NodeId to) const;
   void deliver(Socket& socket, Address from, const std::string& bytes);
   void settle(Socket& socket, int error);

@@ -1,6 +1,7 @@
 #include "programs/sandbox/exec.hpp"
 
 #include <elf.h>
+#include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/ioctl.h>
@@ -79,7 +80,7 @@ int await_stop(int tid, int leader) {
 }  // namespace
 
 Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std::uint64_t seed,
-                        int page_file) {
+                        int page_file, std::uint64_t entry) {
   const int tid = static_cast<int>(call.pid);
   // The thread stops when execve returns, before any instruction of the old or new program.
   const long options = PTRACE_O_TRACEEXEC;
@@ -100,12 +101,24 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
   const bool prepared = !is_new || prepare(process, seed, page_file);
   if (is_new && !hide_cycle_counter(stopped)) emulate_hardware_in_executable(process);
   if (!prepared) return fail(ErrorCode::unsupported, "cannot map the simulated clock");
+  if (is_new && entry != 0) process.set_registers(process.registers().at(entry));
   return is_new ? 0 : -result;
 }
 
 void send_reply(int listener, const seccomp_notif_resp& reply) {
   seccomp_notif_resp copy = reply;
   while (::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &copy) != 0 && errno == EINTR) {
+  }
+}
+
+std::optional<seccomp_notif> receive_call(int listener) {
+  constexpr int longest_wait_ms = 10'000;
+  for (;;) {
+    pollfd one{listener, POLLIN, 0};
+    if (::poll(&one, 1, longest_wait_ms) < 0 && errno == EINTR) continue;
+    if ((one.revents & POLLIN) == 0) return std::nullopt;
+    seccomp_notif call{};
+    if (::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) return call;
   }
 }
 

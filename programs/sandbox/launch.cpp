@@ -7,16 +7,12 @@
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
-#include <sys/msg.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/sem.h>
-#include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -24,7 +20,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <climits>
 #include <cstring>
 #include <string_view>
@@ -114,8 +109,8 @@ bool become_user(std::uint32_t id) {
          ::syscall(SYS_setresuid, id, id, id) == 0;
 }
 
-[[noreturn]] void exec_program(const SupervisorConfig& config, int exec_args, int output,
-                               int errors) {
+[[noreturn]] void exec_program(const SupervisorConfig& config, const sock_fprog& filter,
+                               int exec_args, int output, int errors) {
   reset_signals();
   struct stat status{};
   ::fstat(exec_args, &status);
@@ -151,9 +146,9 @@ bool become_user(std::uint32_t id) {
   if (!drop_capabilities()) exit_with_failure(channel, "capset, to drop capabilities");
   if (head.user != 0 && !become_user(head.user)) exit_with_failure(channel, "setresuid");
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) exit_with_failure(channel, "no_new_privs");
-  const long listener = ::syscall(
-      SYS_seccomp, SECCOMP_SET_MODE_FILTER,
-      SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &config.filter);
+  const long listener =
+      ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &filter);
   if (listener < 0) exit_with_failure(channel, "seccomp user notification");
   send_to_lockstep(channel, SupervisorReply{SupervisorReply::listener, 0, {}},
                    static_cast<int>(listener));
@@ -188,8 +183,7 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
   const Descriptor shared = clone_mount(config.shared);
   const Descriptor for_mounts = config.is_container ? clone_mount(config.shared) : Descriptor();
   if (!protect_the_machine()) return "mount_setattr, for a private disk";
-  // Linux refuses a new /proc if a container masks parts of the old one. The node then gets no
-  // snapshot, because sparing the fork server needs the PIDs of the node's own /proc.
+  // Linux refuses a new /proc if a container masks parts of the old one.
   if (mount_proc()) {
     last_pid = Descriptor(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
   }
@@ -206,71 +200,29 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
   return attach_shared_directory(shared) ? nullptr : "mount, for the shared directory";
 }
 
-/// Kills all children of the supervisor except `spared`. Returns false if there were none.
-bool kill_children(pid_t spared) {
+/// Kills all children of the supervisor.
+void kill_children() {
   char list[4096] = {};
   const int file = ::open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
   const ssize_t size = ::read(file, list, sizeof list - 1);
   ::close(file);
   int number = 0;
-  bool any = false;
   for (ssize_t each = 0; each < size; ++each) {
-    if (list[each] == ' ' && number != spared) {
-      ::kill(number, SIGKILL);
-      any = true;
-    }
+    if (list[each] == ' ' && number != 0) ::kill(number, SIGKILL);
     number = list[each] == ' ' ? 0 : number * 10 + (list[each] - '0');
   }
-  return any;
 }
 
 /// Orphans become the supervisor's children, so this repeats until no child is left.
-void end_programs(bool has_pid_namespace, pid_t spared) {
+void end_programs(bool has_pid_namespace) {
   for (;;) {
-    if (has_pid_namespace && spared == 0) {
+    if (has_pid_namespace) {
       ::kill(-1, SIGKILL);
-    } else if (!kill_children(spared) && spared != 0) {
-      return;
+    } else {
+      kill_children();
     }
     if (::waitpid(-1, nullptr, 0) < 0 && errno == ECHILD) return;
   }
-}
-
-/// Counters that show whether programs have left files or System V objects on the machine.
-struct Leftovers {
-  std::uint64_t blocks[2] = {};  // free blocks of the overlays' file system and of /dev/shm
-  std::uint64_t files[2] = {};
-  int system_v[3] = {};
-
-  bool operator==(const Leftovers&) const = default;
-};
-
-Leftovers count_leftovers(const SupervisorConfig& config) {
-  Leftovers now;
-  const char* const own = config.mounts.empty() ? "/dev/shm" : config.mounts.back().source.c_str();
-  const char* const places[2] = {own, "/dev/shm"};
-  for (int each = 0; each < 2; ++each) {
-    struct statfs status{};
-    ::statfs(places[each], &status);
-    now.blocks[each] = status.f_bfree;
-    now.files[each] = status.f_ffree;
-  }
-  shm_info memory{};
-  ::shmctl(0, SHM_INFO, reinterpret_cast<shmid_ds*>(&memory));
-  seminfo semaphores{};
-  ::semctl(0, 0, SEM_INFO, &semaphores);
-  msginfo queues{};
-  ::msgctl(0, MSG_INFO, reinterpret_cast<msqid_ds*>(&queues));
-  now.system_v[0] = memory.used_ids;
-  now.system_v[1] = semaphores.semusz;
-  now.system_v[2] = queues.msgpool;
-  return now;
-}
-
-bool write_next_pid(int number, const Descriptor& last_pid) {
-  char text[16];
-  const char* const end = std::to_chars(text, text + sizeof text, number - 1).ptr;
-  return ::pwrite(last_pid.number(), text, static_cast<std::size_t>(end - text), 0) > 0;
 }
 
 /// Acts like fork. If the host refuses a further PID namespace, the supervisor stays PID 1.
@@ -287,8 +239,7 @@ long fork_program(const SupervisorConfig& config) {
 }
 
 /// Executes one command from Lockstep. Returns false if Lockstep has closed the channel.
-bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
-                     const Descriptor& last_pid, pid_t& program) {
+bool execute_command(const SupervisorConfig& config, const Descriptor& last_pid, pid_t& program) {
   constexpr int most = 3;
   alignas(cmsghdr) char space[CMSG_SPACE(most * sizeof(int))] = {};
   SupervisorCommand command;
@@ -300,29 +251,24 @@ bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
   message.msg_controllen = sizeof space;
   if (::recvmsg(config.channel, &message, MSG_CMSG_CLOEXEC) <= 0) return false;
   if (command.kind == SupervisorCommand::end) {
-    end_programs(config.has_pid_namespace, command.value);
+    end_programs(config.has_pid_namespace);
     program = 0;
-    send_to_lockstep(
-        config.channel,
-        SupervisorReply{SupervisorReply::all_ended, count_leftovers(config) == at_boot, {}});
+    send_to_lockstep(config.channel, SupervisorReply{SupervisorReply::all_ended, 0, {}});
     return true;
   }
-  if (command.kind == SupervisorCommand::reboot && config.has_pid_namespace)
-    ::unshare(CLONE_NEWIPC);
-  if (command.kind == SupervisorCommand::set_next_pid ||
-      command.kind == SupervisorCommand::reboot) {
-    const bool is_set = write_next_pid(command.value, last_pid);
-    if (command.value == first_pid) program = first_pid;
-    send_to_lockstep(config.channel, SupervisorReply{SupervisorReply::pid_set,
-                                                     is_set && count_leftovers(config) == at_boot,
-                                                     {}});
+  if (command.kind == SupervisorCommand::reboot) {
+    if (config.has_pid_namespace) ::unshare(CLONE_NEWIPC);
+    (void)!::pwrite(last_pid.number(), "1", 1, 0);
+    send_to_lockstep(config.channel, SupervisorReply{SupervisorReply::rebooted, 0, {}});
     return true;
   }
+  const sock_fprog& filter =
+      command.kind == SupervisorCommand::start ? config.filter : config.filter_for_recording;
   int files[most] = {-1, -1, -1};
   const cmsghdr* const head = CMSG_FIRSTHDR(&message);
   if (head) std::memcpy(files, CMSG_DATA(head), sizeof files);
   const long child = fork_program(config);
-  if (child == 0) exec_program(config, files[0], files[1], files[2]);
+  if (child == 0) exec_program(config, filter, files[0], files[1], files[2]);
   if (child < 0) report_failure(config.channel, "clone, to start a process");
   program = static_cast<pid_t>(child);
   for (const int file : files) ::close(file);
@@ -364,7 +310,6 @@ void run_supervisor(SupervisorConfig config) {
     report_failure(channel, "personality, to disable address randomization");
   }
   send_to_lockstep(channel, SupervisorReply{SupervisorReply::ready, 0, {}});
-  const Leftovers at_boot = count_leftovers(config);
   pid_t program = 0;
   pollfd either[2] = {{channel, POLLIN, 0}, {::signalfd(-1, &all, SFD_NONBLOCK), POLLIN, 0}};
   for (;;) {
@@ -376,9 +321,9 @@ void run_supervisor(SupervisorConfig config) {
       if (ended == program)
         send_to_lockstep(channel, SupervisorReply{SupervisorReply::ended, status, {}});
     }
-    if (either[0].revents != 0 && !execute_command(config, at_boot, last_pid, program)) break;
+    if (either[0].revents != 0 && !execute_command(config, last_pid, program)) break;
   }
-  end_programs(config.has_pid_namespace, 0);
+  end_programs(config.has_pid_namespace);
   ::_exit(0);
 }
 

@@ -18,6 +18,7 @@ constexpr int launch_message_flag = 0x10;
 /// All that a supervisor needs, prepared before the fork.
 struct SupervisorConfig {
   sock_fprog filter{};
+  sock_fprog filter_for_recording{};
   int channel = -1;                // the socket to Lockstep
   bool has_pid_namespace = false;  // The supervisor is PID 1 of a new PID namespace.
   bool is_container = false;
@@ -34,15 +35,11 @@ struct SupervisorConfig {
 struct SupervisorCommand {
   enum Kind : std::uint8_t {
     start,
-    end,           // Kill all programs except the fork server, whose PID is `value` (or 0).
-    set_next_pid,  // Give the next process the PID `value`.
-    reboot,        // Drop System V objects and message queues, then act as `set_next_pid`.
+    start_recorded,
+    end,     // Kill all programs.
+    reboot,  // Drop System V objects and message queues, and count PIDs from the beginning.
   } kind = end;
-  int value = 0;
 };
-/// The PID of a node's first program, and a PID that programs are not expected to reach.
-constexpr int first_pid = 2;
-constexpr int fork_server_pid = 32'000;  // pid_max is at least 32,768.
 /// The start of the file with the exec arguments. C strings follow: the executable's path, the
 /// working directory, the arguments and the environment.
 struct ExecArgsHeader {
@@ -61,9 +58,9 @@ struct SupervisorReply {
     no_disk,
     ended,
     all_ended,
-    pid_set
+    rebooted
   } kind = refused;
-  int value = 0;       // an errno, a waitpid status, or whether the machine has no leftovers
+  int value = 0;       // an errno, or a waitpid status
   char what[60] = {};  // the step that failed
 };
 

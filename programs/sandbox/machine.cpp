@@ -18,10 +18,6 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view shared_name = "lockstep-common-";
 
-/// The pool is per thread, because a supervisor dies with the thread that created it, and only that
-/// thread can control its fork server through ptrace.
-thread_local MachinePool pool_of_last_run;
-
 }  // namespace
 
 SharedDirectory::SharedDirectory() {
@@ -52,14 +48,6 @@ SharedDirectory::~SharedDirectory() {
   fs::remove_all(path_, ignored);
 }
 
-void SharedDirectory::clear() const {
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(path_, ignored)) {
-    fs::remove_all(entry.path(), ignored);
-  }
-  ::chmod(path_.c_str(), 01777);
-}
-
 void Machine::recover_from(std::optional<SteadyTime> power_loss,
                            const std::optional<Random>& tearing) {
   if (std::exchange(handled_power_loss, power_loss) == power_loss || !power_loss || is_new) return;
@@ -67,25 +55,8 @@ void Machine::recover_from(std::optional<SteadyTime> power_loss,
   supervisor->reboot();
 }
 
-Machines::Machines(StartMode mode) {
-  if (mode == StartMode::may_copy) pool_ = std::exchange(pool_of_last_run, {});
-  if (!pool_.shared) pool_.shared = std::make_unique<SharedDirectory>();
-}
-
-Machines::~Machines() {
-  pool_.supervisors.clear();  // Drop the supervisors that this run did not use.
-  pool_.shared->clear();
-  for (auto& [node, machine] : all_) {
-    machine.files.reset();
-    if (machine.supervisor && machine.supervisor->restore()) {
-      pool_.supervisors[machine.reuse_key] = std::move(machine.supervisor);
-    }
-  }
-  if (!pool_.supervisors.empty()) pool_of_last_run = std::move(pool_);
-}
-
-Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& reuse_key,
-                                Duration wall_clock, const Program& first) {
+Result<Machine*> Machines::boot(NodeId node, const Limits& limits, Duration wall_clock,
+                                const Program& first) {
   Machine& machine = all_[index_of(node)];
   if (machine.supervisor && machine.container == first.container) {
     if (machine.container) machine.files->clear_memory();  // Docker mounts each tmpfs again.
@@ -97,19 +68,15 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::st
   const std::vector<Mount> mounts = first.container.value_or(Container()).mounts;
   for (const Mount& mount : mounts) {
     if (mount.kind == Mount::Kind::shared)
-      ::mkdir((pool_.shared->path() + "/" + mount.source).c_str(), 0777);
+      ::mkdir((shared_.path() + "/" + mount.source).c_str(), 0777);
     if (mount.kind != Mount::Kind::shared_bind) continue;
-    const Result<void> copied = bind_copies_.add(mount.source, pool_.shared->path(), wall_clock);
+    const Result<void> copied = bind_copies_.add(mount.source, shared_.path(), wall_clock);
     if (!copied) return fail(copied.error());
   }
-  machine.reuse_key = reuse_key + std::to_string(limits.disk);
-  machine.supervisor = std::exchange(pool_.supervisors[machine.reuse_key], nullptr);
-  if (!machine.supervisor) {
-    Result<std::unique_ptr<Supervisor>> supervisor =
-        Supervisor::boot(limits.disk, pool_.shared->path(), first);
-    if (!supervisor) return fail(supervisor.error());
-    machine.supervisor = std::move(*supervisor);
-  }
+  Result<std::unique_ptr<Supervisor>> supervisor =
+      Supervisor::boot(limits.disk, shared_.path(), first);
+  if (!supervisor) return fail(supervisor.error());
+  machine.supervisor = std::move(*supervisor);
   PathResolver paths(machine.supervisor->pid(), machine.supervisor->why_no_disk().empty());
   if (first.container) paths.set_storage("/", Storage::disk);
   for (const Mount& mount : mounts) {

@@ -23,7 +23,6 @@ class SharedDirectory {
   SharedDirectory(const SharedDirectory&) = delete;
   SharedDirectory& operator=(const SharedDirectory&) = delete;
   const std::string& path() const { return path_; }
-  void clear() const;
 
   static void remove_abandoned();
 
@@ -39,7 +38,6 @@ struct Machine {
   std::unique_ptr<NodeFiles> files;
   Kernel* kernel = nullptr;  // null unless programs are running
   bool is_new = true;        // No program has run on it in this run.
-  std::string reuse_key;     // all inputs of its first program's startup
   std::optional<SteadyTime> handled_power_loss;
   std::optional<Container> container;
 
@@ -47,33 +45,25 @@ struct Machine {
   void recover_from(std::optional<SteadyTime> power_loss, const std::optional<Random>& tearing);
 };
 
-/// What a thread reuses in its next run: machines without leftovers, each with a snapshot of its
-/// first program.
-struct MachinePool {
-  std::unique_ptr<SharedDirectory> shared;
-  std::map<std::string, std::unique_ptr<Supervisor>> supervisors;  // by Machine::reuse_key
-};
-
 /// The machines of one World.
 class Machines {
  public:
-  explicit Machines(StartMode mode);
-  ~Machines();
+  Machines() = default;
   Machines(const Machines&) = delete;
   Machines& operator=(const Machines&) = delete;
 
-  /// Returns the node's machine, and boots it if necessary. A machine from the last run is reused
-  /// if it has the same `reuse_key`, which must cover everything that a starting program can see.
-  Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& reuse_key,
-                        Duration wall_clock = {}, const Program& first = {});
+  /// Returns the node's machine, and boots it if necessary.
+  Result<Machine*> boot(NodeId node, const Limits& limits, Duration wall_clock = {},
+                        const Program& first = {});
   /// Null if no program has run on the node.
   const Machine* find(NodeId node) const;
   /// Gives the node a new machine with an empty disk at its next boot.
   void replace(NodeId node) { all_.erase(index_of(node)); }
+  const std::map<std::uint32_t, Machine>& all() const { return all_; }
   RecordLockWaits& record_lock_waits() { return record_lock_waits_; }
 
  private:
-  MachinePool pool_;
+  SharedDirectory shared_;
   FileTimes shared_file_times_;
   BindCopies bind_copies_{shared_file_times_};
   RecordLockWaits record_lock_waits_;

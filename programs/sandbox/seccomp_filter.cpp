@@ -13,6 +13,7 @@
 
 #include "programs/arch/arch.hpp"
 #include "programs/arch/syscalls.hpp"
+#include "programs/copies/call_effects.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/sandbox/refusals.hpp"
 #include "programs/syscalls/table.hpp"
@@ -96,9 +97,21 @@ void intercept_mapping_of_code(FilterBuilder& code) {
   code.load(offsetof(seccomp_data, nr));
 }
 
+constexpr std::uint8_t instructions_to_report = 3;
+
+/// Ends the filter for a call that the Kernel does not handle.
+void finish_direct_call(FilterBuilder& code, bool reports) {
+  if (reports) {
+    code.load(offsetof(seccomp_data, args[4]) + sizeof injected_call_mark);
+    code.unless(injected_call_mark);
+    code.return_action(SECCOMP_RET_USER_NOTIF);
+  }
+  code.return_action(SECCOMP_RET_ALLOW);
+}
+
 }  // namespace
 
-std::vector<sock_filter> make_seccomp_filter(bool is_container) {
+std::vector<sock_filter> make_seccomp_filter(bool is_container, bool reports_all) {
   FilterBuilder code;
   code.load(offsetof(seccomp_data, arch));
   code.unless(arch::audit_architecture());
@@ -116,15 +129,16 @@ std::vector<sock_filter> make_seccomp_filter(bool is_container) {
       code.return_action(SECCOMP_RET_USER_NOTIF);
       continue;
     }
-    code.when(static_cast<std::uint32_t>(call.number),
-              static_cast<std::uint8_t>(3 + 2 * only->values.size()));
+    const bool reports = reports_all && call.number != SYS_sendmmsg;
+    const std::size_t length = 3 + 2 * only->values.size() + (reports ? instructions_to_report : 0);
+    code.when(static_cast<std::uint32_t>(call.number), static_cast<std::uint8_t>(length));
     code.load(offsetof(seccomp_data, args) + static_cast<std::size_t>(only->argument) * 8);
     code.keep_bits(only->mask);
     for (const std::uint32_t value : only->values) {
       code.when(value);
       code.return_action(SECCOMP_RET_USER_NOTIF);
     }
-    code.return_action(SECCOMP_RET_ALLOW);
+    finish_direct_call(code, reports);
   }
   for (const Refusal& call : all_refusals()) {
     code.when(static_cast<std::uint32_t>(call.number));
@@ -134,8 +148,24 @@ std::vector<sock_filter> make_seccomp_filter(bool is_container) {
     code.when(static_cast<std::uint32_t>(call.number));
     code.return_action(SECCOMP_RET_ERRNO | static_cast<std::uint32_t>(call.error));
   }
-  code.return_action(SECCOMP_RET_ALLOW);
+  for (const int number : reports_all ? calls_without_effect() : std::span<const int>()) {
+    code.when(static_cast<std::uint32_t>(number));
+    code.return_action(SECCOMP_RET_ALLOW);
+  }
+  finish_direct_call(code, reports_all);
   return code.take();
+}
+
+bool is_intercepted(const seccomp_data& call, bool is_container) {
+  const bool maps_code = call.nr == SYS_mmap && (call.args[2] & PROT_EXEC) != 0 &&
+                         (call.args[3] & (MAP_ANONYMOUS | MAP_FIXED_NOREPLACE)) == 0;
+  if (call.arch != arch::audit_architecture() || maps_code) return true;
+  const Syscall* const known = find_syscall(call.nr);
+  if (known == nullptr) return find_refusal(call.nr).has_value();
+  if (known->only_in_containers && !is_container) return false;
+  const Condition* const only = condition_of(call.nr);
+  return only == nullptr ||
+         std::ranges::count(only->values, call.args[only->argument] & only->mask) > 0;
 }
 
 }  // namespace lockstep::programs

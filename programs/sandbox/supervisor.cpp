@@ -14,7 +14,6 @@
 #include <algorithm>
 
 #include "programs/arch/arch.hpp"
-#include "programs/kernel/thread.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/sandbox/seccomp_filter.hpp"
 
@@ -122,7 +121,8 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
   raise_descriptor_limit();
   const bool is_container = first.container.has_value();
-  std::vector<sock_filter> filter = make_seccomp_filter(is_container);
+  std::vector<sock_filter> filter = make_seccomp_filter(is_container, false);
+  std::vector<sock_filter> recording = make_seccomp_filter(is_container, true);
   const std::vector<MountStep> mounts =
       is_container ? plan_container_mounts(first)
                    : plan_overlay_mounts(working_directory_of(first), first.data);
@@ -135,12 +135,13 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   supervisor->channel_ = Descriptor(channel[0]);
   SupervisorConfig config;
   config.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
+  config.filter_for_recording = {static_cast<unsigned short>(recording.size()), recording.data()};
   config.channel = channel[1];
   config.mounts = mounts;
   const std::string tmpfs_options = "size=" + std::to_string(disk) + ",mode=1777";
   config.tmpfs_options = tmpfs_options.c_str();
   config.shared = shared.c_str();
-  config.is_container = supervisor->is_container_ = is_container;
+  config.is_container = is_container;
   config.program_is_init = first.container && !first.container->has_init;
   // In a container, every user is root in reality, and syscalls/users.cpp simulates the others.
   const auto mapping = [is_container](unsigned id) {
@@ -187,11 +188,11 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   }
 }
 
-Result<void> Supervisor::start(const std::string& exec_args) {
+Result<void> Supervisor::start(const std::string& exec_args, bool reports_all_calls) {
   int output[2];
   int errors[2];
   if (::pipe2(output, O_CLOEXEC) != 0) return fail_with_errno("cannot create a pipe");
-  channels_ = std::make_shared<Channels>();
+  channels_ = std::make_unique<Channels>();
   channels_->output = Descriptor(output[0]);
   const Descriptor far_output(output[1]);
   if (::pipe2(errors, O_CLOEXEC) != 0) return fail_with_errno("cannot create a pipe");
@@ -202,7 +203,8 @@ Result<void> Supervisor::start(const std::string& exec_args) {
   const Descriptor text(::memfd_create("program", MFD_CLOEXEC));
   (void)!::write(text.number(), exec_args.data(), exec_args.size());
   const int files[3] = {text.number(), output[1], errors[1]};
-  const SupervisorCommand command{SupervisorCommand::start};
+  const SupervisorCommand command{reports_all_calls ? SupervisorCommand::start_recorded
+                                                    : SupervisorCommand::start};
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof files)] = {};
   iovec data{const_cast<SupervisorCommand*>(&command), sizeof command};
   msghdr message{};
@@ -229,68 +231,24 @@ Result<void> Supervisor::start(const std::string& exec_args) {
 
 void Supervisor::end_programs() {
   if (!std::exchange(is_running_, false)) return;
-  is_clean_ =
-      send_command(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0},
-                   SupervisorReply::all_ended);
+  send_command({SupervisorCommand::end}, SupervisorReply::all_ended);
   channels_.reset();
 }
 
-bool Supervisor::send_command(const SupervisorCommand& what, int reply_kind) const {
+void Supervisor::send_command(const SupervisorCommand& what, int reply_kind) const {
   (void)::send(channel_.number(), &what, sizeof what, MSG_NOSIGNAL);
   for (;;) {
     const Result<Received> received = receive_reply(channel_.number());
-    if (!received) return false;
-    if (received->reply.kind == reply_kind) return received->reply.value != 0;
+    if (!received || received->reply.kind == reply_kind) return;
   }
-}
-
-void Supervisor::save_snapshot(seccomp_notif& call, Startup startup) {
-  const int pid = static_cast<int>(call.pid);
-  // A fork server would need the calls that the filter of a container intercepts.
-  if (is_container_) return;
-  if (!missing_feature_.empty() || !startup.is_repeatable || !can_be_forked(pid)) return;
-  std::vector<PrngStatePatch> patches;
-  for (const RandomRead& each : startup.random_reads) {
-    const std::optional<PrngStatePatch> patch = PrngStatePatch::find(pid, each);
-    if (!patch) return;
-    patches.push_back(*patch);
-  }
-  if (node_pid_of(pid) != first_pid) return;
-  if (!send_command({SupervisorCommand::set_next_pid, fork_server_pid}, SupervisorReply::pid_set))
-    return;
-  fork_server_ = ForkServer::create(channels_->listener.number(), call);
-  (void)send_command({SupervisorCommand::set_next_pid, first_pid + 1}, SupervisorReply::pid_set);
-  if (!fork_server_) return;
-  fork_server_->patches = std::move(patches);
-  startup_ = std::move(startup);
-  fork_server_channels_ = channels_;
-}
-
-bool Supervisor::restore() {
-  if (!fork_server_ || !is_clean_ || is_dirty_) return false;
-  channels_ = fork_server_channels_;
-  return send_command({SupervisorCommand::set_next_pid, first_pid}, SupervisorReply::pid_set);
 }
 
 void Supervisor::reboot() {
-  if (restore()) return;
-  is_dirty_ = true;
-  (void)send_command({SupervisorCommand::reboot, first_pid}, SupervisorReply::pid_set);
-}
-
-bool Supervisor::start_from_snapshot(Random& random) {
-  is_running_ = true;
-  char left[4096];
-  for (const int pipe : {output(), errors()}) {
-    while (::read(pipe, left, sizeof left) > 0) {
-    }
-  }
-  return fork_server_->copy(random);
+  send_command({SupervisorCommand::reboot}, SupervisorReply::rebooted);
 }
 
 Supervisor::~Supervisor() {
   if (!pidfd_) return;
-  fork_server_.reset();
   channel_.close();  // The supervisor exits when its channel closes.
   siginfo_t ended{};
   while (::waitid(P_PIDFD, static_cast<id_t>(pidfd_.number()), &ended, WEXITED) != 0 &&

@@ -9,8 +9,6 @@
 #include "programs/descriptor.hpp"
 #include "programs/program.hpp"
 #include "programs/sandbox/launch.hpp"
-#include "programs/snapshot/fork_server.hpp"
-#include "programs/snapshot/startup.hpp"
 
 namespace lockstep::programs {
 
@@ -29,21 +27,10 @@ class Supervisor {
   ~Supervisor();
 
   /// Starts a process whose execve then arrives at `listener()`. No program may be running.
-  Result<void> start(const std::string& exec_args);
+  Result<void> start(const std::string& exec_args, bool reports_all_calls = false);
   /// Kills the program and all its descendants. Their files remain.
   void end_programs();
 
-  /// Forks a snapshot of the first program, which is blocked in `call`, for later runs. Does
-  /// nothing unless a copy is certain to behave like a freshly started program.
-  void save_snapshot(seccomp_notif& call, Startup startup);
-  /// The startup that the snapshot has completed; null if there is no snapshot.
-  const Startup* snapshot() const { return fork_server_ ? &startup_ : nullptr; }
-  /// Forks a program from the snapshot. No program may be running.
-  bool start_from_snapshot(Random& random);
-  /// Prepares the machine for another start from the snapshot, with the same PID. Returns false if
-  /// there is no snapshot, or if programs have left anything behind.
-  bool restore();
-  void mark_dirty() { is_dirty_ = true; }
   /// Resets the PIDs and IPC objects, as a reboot does. No program may be running.
   void reboot();
 
@@ -68,23 +55,16 @@ class Supervisor {
   };
 
   Supervisor() = default;
-  /// Sends a command and waits for a reply of that kind. Returns whether the machine is clean.
-  bool send_command(const SupervisorCommand& what, int reply_kind) const;
+  /// Sends a command and waits for a reply of that kind.
+  void send_command(const SupervisorCommand& what, int reply_kind) const;
 
   int pid_ = 0;
   Descriptor pidfd_;
   Descriptor channel_;
-  std::shared_ptr<Channels> channels_;
+  std::unique_ptr<Channels> channels_;
   std::string missing_feature_;
   std::string why_no_disk_;
-  bool is_container_ = false;
   bool is_running_ = false;
-  bool is_clean_ = true;  // No program has left anything detectable.
-  bool is_dirty_ = false;
-  Startup startup_;
-  std::shared_ptr<Channels> fork_server_channels_;
-  /// Must be destroyed before the supervisor can exit, because that waits for it.
-  std::unique_ptr<ForkServer> fork_server_;
 };
 
 }  // namespace lockstep::programs

@@ -8,6 +8,7 @@
 
 #include "programs/kernel/thread.hpp"
 #include "programs/sandbox/exec.hpp"
+#include "programs/sandbox/seccomp_filter.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -97,7 +98,9 @@ std::uint64_t TracedThread::inject_syscall(long number, const arch::SyscallArgum
   const std::uint64_t at = registers_.instruction_pointer();
   const std::uint64_t code = peek(at);
   poke(at, arch::with_syscall_and_breakpoint(code));
-  registers_.with_syscall(number, arguments).write(tid_);
+  arch::SyscallArguments marked = arguments;
+  marked[4] = std::uint64_t{injected_call_mark} << 32 | static_cast<std::uint32_t>(marked[4]);
+  registers_.with_syscall(number, marked).write(tid_);
   ::ptrace(PTRACE_CONT, tid_, nullptr, nullptr);
   next_trace_status(tid_);
   const std::optional<arch::Registers> after = arch::Registers::read(tid_);

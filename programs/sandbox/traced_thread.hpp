@@ -28,6 +28,8 @@ class TracedThread {
   int tid() const { return tid_; }
   const arch::Registers& registers() const { return registers_; }
   void set_registers(const arch::Registers& registers);
+  /// It applies when the thread runs again. Call this last.
+  void set_signal_mask(std::uint64_t mask) { signal_mask_ = mask; }
 
   std::uint64_t peek(std::uint64_t at) const;
   void poke(std::uint64_t at, std::uint64_t value) const;

@@ -13,10 +13,9 @@ namespace lockstep::programs {
 
 Reply write_random_bytes(Kernel& kernel, const Thread& thread, std::uint64_t at,
                          std::uint64_t size) {
-  const std::string bytes =
-      random_bytes(kernel.env().random(), std::min<std::uint64_t>(size, 1 << 20));
+  std::string bytes(std::min<std::uint64_t>(size, 1 << 20), '\0');
+  for (char& byte : bytes) byte = static_cast<char>(kernel.env().random().next());
   thread.write(at, bytes.data(), bytes.size());
-  if (Startup* const startup = kernel.startup()) startup->random_reads.push_back({at, bytes});
   return {std::ssize(bytes)};
 }
 

@@ -80,6 +80,16 @@ bool waits_for_other_end(const OpenRequest& request, const Location& file) {
          !request.has(O_RDWR) && !request.is_exclusive();
 }
 
+/// A path through /proc or /dev/fd may lead to a file that `locate` does not find. Closing a file
+/// that the node has written may release its locks.
+void note_opening_to_read(Kernel& kernel, Thread& thread, const Location& file) {
+  if (file.is(S_IFDIR) || (file.is(S_IFREG) && kernel.files().is_from_host(file))) {
+    note_file_use(thread, file, CallProgress::FileUse::opens_to_read);
+  } else if (!file.exists() && file.storage != Storage::proc && !file.path.starts_with("/dev/")) {
+    note_file_use(thread, file, CallProgress::FileUse::inspects);
+  }
+}
+
 std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   const OpenRequest request = open_request_of(thread);
   if (request.name.path.empty()) return by_kernel;
@@ -98,7 +108,9 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
     return std::nullopt;
   if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {
     kernel.shared_run().host_files().on_opened(file, kernel.host_path_of(file.path));
+    kernel.start().on_host_file(kernel.host_path_of(file.path));
   }
+  if (!request.changes()) note_opening_to_read(kernel, thread, file);
   if (file.storage == Storage::host) return open_host_file(kernel, thread, request, file);
   if (file.storage == Storage::proc && request.changes()) {
     return may_change_in_proc(kernel, file.path) ? by_kernel : failed(EROFS);
@@ -106,7 +118,6 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   if (waits_for_other_end(request, file)) return std::nullopt;
   if (!request.changes()) return by_kernel;
   if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, request.name);
-  if (Startup* const startup = kernel.startup()) startup->is_repeatable = false;
   if (request.has(O_TRUNC) && !request.is_exclusive() && file.is(S_IFREG) && file.is_writable()) {
     kernel.files().before_rewrite(file, kernel.now());
   }
@@ -150,9 +161,8 @@ LOCKSTEP_DEFINE_CALL(open, try_open, open_fifo)
 LOCKSTEP_DEFINE_CALL(openat, try_open, open_fifo)
 LOCKSTEP_DEFINE_CALL(creat, try_open, open_fifo)
 
-/// POSIX's message queues outlive programs, and nothing tells whether there are any.
-Reply mq_open(Kernel& kernel, Thread&) {
-  kernel.prevent_machine_reuse();
+/// It needs no handler, but saved runs depend on the simulated time of an intercepted call.
+Reply mq_open(Kernel&, Thread&) {
   return by_kernel;
 }
 

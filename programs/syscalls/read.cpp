@@ -7,6 +7,7 @@
 
 #include "programs/kernel/kernel.hpp"
 #include "programs/syscalls/datagrams.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -41,6 +42,8 @@ std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Locatio
   if (kernel.timers().take_cancellation(file.base)) return failed(ECANCELED);
   // An eventfd is an anonymous inode. Depending on the kernel, it has no type or is a regular file.
   const bool is_file = file.is(S_IFDIR) || (file.is(S_IFREG) && file.storage != Storage::other);
+  if (is_file && kernel.start().reports_all_calls() && file.base.is_read_only())
+    note_file_use(thread, file, CallProgress::FileUse::inspects);
   if (!file.base || is_file) return by_kernel;
   if (is_random_device(file) && thread.number() == SYS_read) {
     return write_random_bytes(kernel, thread, thread.argument(1), thread.argument(2));

@@ -43,6 +43,8 @@ std::optional<Reply> inspect(Kernel& kernel, Thread& thread, const FileName& nam
   const Location file = locate(kernel, thread, name);
   if (kernel.must_wait_to_read(thread, file)) return std::nullopt;
   if (file.storage == Storage::proc && is_hidden_process(kernel, file.path)) return failed(ENOENT);
+  if (!kernel.files().has_new_device(file))
+    note_file_use(thread, file, CallProgress::FileUse::inspects);
   std::optional<struct statx> status = kernel.files().simulated_status(file);
   if (kernel.is_container() && file.exists() && file.storage != Storage::other) {
     // A container has one real user, so each process sees itself as the owner of every file.
@@ -144,6 +146,7 @@ std::optional<Reply> getdents64(Kernel& kernel, Thread& thread) {
   const FileName name = named_by_descriptor(thread);
   const Location directory = locate(kernel, thread, name);
   if (kernel.must_wait_to_read(thread, directory)) return std::nullopt;
+  note_file_use(thread, directory, CallProgress::FileUse::inspects);
   const bool is_proc =
       directory.storage == Storage::proc && absolute_path(kernel, thread, name) == "/proc";
   return is_proc ? list_proc(kernel, thread, directory.base) : by_kernel;

@@ -221,6 +221,7 @@ bool must_yield_before(Kernel& kernel, Thread& thread, const WriteRequest& reque
 std::optional<Reply> write_to_local_store(Kernel& kernel, Thread& thread,
                                           const WriteRequest& request, const Location& file) {
   const LocalConnections& local = kernel.network().local();
+  kernel.start().finish("it uses a store on a unix socket");
   const std::uint64_t inode = file.status.stx_ino;
   const std::string bytes = read_chunk(thread, request, 0);
   CallProgress& progress = thread.progress;

@@ -114,6 +114,7 @@ decltype(programs::Host::codec) WorkerCluster::server_codec(bool is_simulated) {
 Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
   holding_servers_.erase(server.id());
+  program.may_be_copied = true;
   auto ended = co_await programs::run_program(server, programs_, program);
   while (ended && !is_terminating(server) && on_server_exit(server, *ended)) {
     if (ended->status != 0 || ended->signal != 0) {
@@ -158,6 +159,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   failures_.started(env.name(), now());
   locks_.on_exit(world_->node(env.id()));
   programs::Program program = program_for(env);
+  program.may_be_copied = true;
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));

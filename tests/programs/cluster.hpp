@@ -33,6 +33,7 @@ class Cluster {
   sim::Node& add(const std::string& name, std::vector<std::string> words) {
     Program program;
     program.argv = std::move(words);
+    program.may_be_copied = true;  // only in a run with Run::attempt
     program.environment = {"PATH=/usr/bin:/bin", "LANG=C.UTF-8", "PYTHONUNBUFFERED=1",
                            "PYTHONDONTWRITEBYTECODE=1", "NODE=" + name};
     // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): the node owns the lambda

@@ -53,12 +53,6 @@ TEST_F(RefusedCalls, OneOfAFailedChildIsNamed) {
             "exited with code 1" + named);
 }
 
-TEST_F(RefusedCalls, AProgramThatIsForkedFromItsStartupGetsTheSameMessage) {
-  for (int run = 0; run < 3; ++run) {
-    EXPECT_EQ(ending_of("refused(); os._exit(1)"), "exited with code 1" + named) << run;
-  }
-}
-
 TEST_F(RefusedCalls, TakeNoSimulatedTime) {
   const std::string code = R"(
 import ctypes

@@ -105,16 +105,13 @@ TEST(RealProgram, LeavesNoProcessAndNoFileBehind) {
   LOCKSTEP_NEEDS_A_DISK();
   const std::string mark = "run-" + std::to_string(::getpid());
   const std::ptrdiff_t before = open_files();
-  std::thread([&] {  // The thread keeps at most one fork server for each node until it ends.
-    for (int run = 0; run < 20; ++run) {
-      Cluster cluster;
-      cluster.add_witness("ends", {"say:" + mark, "write:left-behind:text", "exit:0"});
-      cluster.add_witness("goes-on", {"say:" + mark, "echo:7000"});
-      cluster.world.run_until(WorldTime(1s));
-      EXPECT_LE(processes_with(mark), 3);
-    }
-  })
-      .join();
+  for (int run = 0; run < 20; ++run) {
+    Cluster cluster;
+    cluster.add_witness("ends", {"say:" + mark, "write:left-behind:text", "exit:0"});
+    cluster.add_witness("goes-on", {"say:" + mark, "echo:7000"});
+    cluster.world.run_until(WorldTime(1s));
+    EXPECT_LE(processes_with(mark), 3);
+  }
   EXPECT_EQ(processes_with(mark), 0);
   EXPECT_EQ(open_files(), before);
   EXPECT_FALSE(std::filesystem::exists("left-behind"));

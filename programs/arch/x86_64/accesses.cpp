@@ -90,6 +90,11 @@ std::string vector_registers(int tid) {
   return state;
 }
 
+bool set_vector_registers(int tid, const std::string& state) {
+  iovec buffer{const_cast<char*>(state.data()), state.size()};
+  return ::ptrace(PTRACE_SETREGSET, tid, long{NT_X86_XSTATE}, &buffer) == 0;
+}
+
 std::size_t find_syscall_instruction(std::string_view code) {
   return code.find("\x0f\x05");
 }

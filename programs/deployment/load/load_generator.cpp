@@ -33,6 +33,7 @@ Duration longest_request(const Load& load) {
 void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern,
                           bool ensures_rivals) {
   world_ = &world;
+  run_.awaits_load = !deployment_.loads.empty();
   avoids_paused_ = pattern != traffic::plain;
   sends_bursts_ = pattern == traffic::bursts;
   is_serial_ = pattern == traffic::serial;
@@ -76,6 +77,7 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t 
     co_await env.sleep_for(20ms);
   } while (!is_stopped_ && !have_programs_started());
   has_begun_ = true;
+  run_.on_load_begins();
   const OrderedUnit own{.load = number + 1, .sender = static_cast<std::size_t>(sender_number)};
   Task<void> requests = directed_ ? follow_orders(sender, own) : send_at_intervals(sender, own);
   co_await std::move(requests);

@@ -1,18 +1,9 @@
-#include "programs/snapshot/startup.hpp"
+#include "programs/kernel/startup.hpp"
 
 #include "programs/arch/syscalls.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
-
-void Startup::before_exec(int pid) {
-  for (RandomRead& each : random_reads) {
-    if (each.to == 0) continue;
-    const std::optional<PrngStatePatch> patch = PrngStatePatch::find(pid, each);
-    is_repeatable = is_repeatable && patch && patch->is_harmless();
-    each.to = 0;
-  }
-}
 
 bool is_startup_syscall(int number) {
   switch (number) {
