@@ -162,6 +162,7 @@ std::vector<Section> environment_sections() {
            {"LOCKSTEP_PLUGIN", "Plugins to load, separated by colons."},
            {"LOCKSTEP_CACHE",
             "Cache directory. The default is `$XDG_CACHE_HOME/lockstep` or `~/.cache/lockstep`."},
+           {"LOCKSTEP_MAX_CACHE_MB", "Size limit of the cache in MiB. The default is 10240."},
            {"LOCKSTEP_SYSCALL_LOG", "Directory in which to log the system calls of real programs."},
            {"BROWSER", "The command that opens a browser."},
            {"COLUMNS",

@@ -3,7 +3,6 @@
 // own configuration, because the conversion to the OCI format drops the health check.
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <sys/file.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -15,6 +14,7 @@
 
 #include "core/digest.hpp"
 #include "programs/cache_directory.hpp"
+#include "programs/cache_entries.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/images/host_tool.hpp"
 #include "programs/images/image.hpp"
@@ -140,16 +140,6 @@ Result<ImageSource> find_source(const std::string& reference, const std::string&
   return source_in_registry(reference);
 }
 
-/// An image may have directories that even their owner cannot change.
-void remove_tree(const fs::path& path) {
-  std::error_code ignored;
-  if (fs::is_directory(fs::symlink_status(path, ignored))) {
-    fs::permissions(path, fs::perms::owner_all, ignored);
-    for (const auto& entry : fs::directory_iterator(path, ignored)) remove_tree(entry.path());
-  }
-  fs::remove(path, ignored);
-}
-
 /// Makes the file available as `link`, because skopeo takes a colon for the end of a file's name.
 /// Debian 12's skopeo cannot read a gzipped Docker archive either.
 Result<void> link_or_decompress(const fs::path& file, const fs::path& link) {
@@ -255,11 +245,11 @@ Result<Image> find_or_unpack(const ImageSource& source) {
   key.fold(source.version);
   fs::create_directories(cache / "sources");
   const fs::path known = cache / fmt::format("sources/{:016x}", key.value());
-  const Descriptor lock(::open(cache.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  ::flock(lock.number(), LOCK_EX);
+  Descriptor lock = lock_cache_parent(cache);
   Result<std::string> digest = text_of_file(known);
   const fs::path config_file = known.string() + ".json";
-  if (digest->empty() || !fs::exists(cache / *digest) || !fs::exists(config_file)) {
+  const bool is_new = digest->empty() || !fs::exists(cache / *digest) || !fs::exists(config_file);
+  if (is_new) {
     remove_tree(cache / "scratch");
     fs::create_directory(cache / "scratch");
     digest = unpack(source, cache, config_file);
@@ -267,6 +257,9 @@ Result<Image> find_or_unpack(const ImageSource& source) {
     if (!digest) return fail(digest.error());
     std::ofstream(known) << *digest;
   }
+  use_cache_entry(cache / *digest);
+  lock.close();
+  if (is_new) trim_cache();
   Result<Image> image = parse_image_config(text_of_file(cache / *digest / "config.json"));
   if (!image) return image;
   image->health_check =

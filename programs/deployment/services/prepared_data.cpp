@@ -1,8 +1,6 @@
 #include "programs/deployment/services/prepared_data.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,11 +14,11 @@
 #include "core/cancellation.hpp"
 #include "core/digest.hpp"
 #include "programs/cache_directory.hpp"
+#include "programs/cache_entries.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/descriptor.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -184,37 +182,22 @@ void make_initial_data(const Deployment& deployment, const fs::path& scratch, co
   }
 }
 
-/// The directory of a key has the list of inputs, and the data under the hash of their content.
-/// Older data stays, because a running Lockstep may have mounted it.
 Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date) {
-  const fs::path entry = programs::cache_directory("prepared") / key_of(deployment, start_date);
-  fs::create_directories(entry);
-  const programs::Descriptor lock(::open(entry.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  ::flock(lock.number(), LOCK_EX);
-  std::ostringstream known;
-  known << std::ifstream(entry / "inputs").rdbuf();
-  fs::path data = entry / hash_of_inputs(known.str(), deployment.directory);
-  if (fs::exists(entry / "inputs") && fs::exists(data)) return data.string();
-
-  const fs::path scratch = entry / "scratch";
-  fs::remove_all(scratch);
-  fs::path result = scratch / "initial";
-  make_initial_data(deployment, scratch, result);
-  std::string inputs;
-  if (needs_preparation(deployment)) {
-    fs::create_directory(scratch / "prepared");
-    const auto opened = prepare_services(deployment, start_date, result, scratch / "prepared");
+  const auto make = [&](const fs::path& result) -> Result<std::string> {
+    const fs::path scratch = result.parent_path();
+    const fs::path initial = needs_preparation(deployment) ? scratch / "initial" : result;
+    make_initial_data(deployment, scratch, initial);
+    if (initial == result) return "";
+    fs::create_directory(result);
+    const auto opened = prepare_services(deployment, start_date, initial, result);
     if (!opened) return fail(opened.error());
-    inputs = inputs_among(*opened, deployment.directory);
-    result = scratch / "prepared";
-  }
-  data = entry / hash_of_inputs(inputs, deployment.directory);
-  ::syncfs(lock.number());
-  if (!fs::exists(data)) fs::rename(result, data);
-  std::ofstream(scratch / "inputs") << inputs;
-  fs::rename(scratch / "inputs", entry / "inputs");
-  fs::remove_all(scratch);
-  return data.string();
+    return inputs_among(*opened, deployment.directory);
+  };
+  const auto hash = [&](const std::string& inputs) {
+    return hash_of_inputs(inputs, deployment.directory);
+  };
+  return programs::find_or_make_entry(
+      programs::cache_directory("prepared") / key_of(deployment, start_date), {make, hash});
 }
 
 }  // namespace
