@@ -83,6 +83,7 @@ Scenario scenario_of(const DeploymentSource& source, const std::string& name) {
   scenario.lock_settings.put("services", source.services);
   scenario.lock_settings.put("command", source.command);
   scenario.lock_settings.put("read_tls", true);
+  scenario.lock_settings.put("bytecode", true);
   return scenario;
 }
 
@@ -119,6 +120,8 @@ void add_deployment_lock() {
        {"images", std::string(), "the digest that the image of each group had, one per line"},
        // A saved run without this setting left TLS encrypted, and must keep its digest.
        {"read_tls", false, "read the TLS connections to services whose key is known"},
+       // The same holds for a run whose programs compiled their modules at each start.
+       {"bytecode", false, "compile the Python modules that have no bytecode only once"},
        {traffic_setting, std::string(traffic::plain),
         "how the load is sent: plain, steady, bursts, ending, rounds or serial"},
        {ensure_rivals_setting, false,

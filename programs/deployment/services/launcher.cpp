@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/program_settings.hpp"
 #include "formats/protocols/redis_key_specs.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/services/prepared_data.hpp"
+#include "programs/deployment/services/python_bytecode.hpp"
 #include "programs/deployment/services/server_commands.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/files/location.hpp"
@@ -60,6 +62,13 @@ void Launcher::introduce_services() {
     const Result<std::string> data = empty_data_directory();
     if (!data) return programs().give_up(data.error().text);
     program_data_ = *data;
+  }
+  for (const NodeGroup& group : deployment().programs) {
+    if (!has_flag(host().scenario.lock_settings, "bytecode")) break;
+    const Result<std::string> bytecode = bytecode_of(group, start_date().value_or(0s));
+    if (!bytecode)
+      return programs().give_up("Python's bytecode cannot be prepared: " + bytecode.error().text +
+                                ". To run without it, add --set bytecode=false");
   }
   nodes_ = std::make_unique<Nodes>(deployment());
   for (const Place& place : host().servers) {
@@ -143,6 +152,8 @@ programs::Program Launcher::program_for(const Env& client) const {
       &group == deployment().clients() && host().scenario.clients > group.replicas;
   if (has_more_replicas && group.image && program.container)
     program.container->mounts = group.image->mounts_of_replicas;
+  if (has_flag(host().scenario.lock_settings, "bytecode"))
+    use_bytecode(program, bytecode_of(group, start_date().value_or(0s)).value_or(""));
   return program;
 }
 
