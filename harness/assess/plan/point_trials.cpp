@@ -116,7 +116,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
     if (faults.empty()) continue;
     const bool is_due = point.recurs || rule.rank == PointRule::Rank::main ||
                         !has_recurring_points || point.kind == PointVisit::Kind::hold;
-    if (!is_due || ++used_points > rule.most_points) {
+    if (!is_due || point.is_mirrored || ++used_points > rule.most_points) {
       attempts.skipped += faults.size();
       continue;
     }
@@ -197,6 +197,52 @@ Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
   return retry;
 }
 
+/// A short run that repeats the faults which have led to the attempt's point.
+Trial along_known_way(Trial trial, Attempt attempt) {
+  attempt.setup.reset();
+  attempt.placement = Placement::exact;
+  attempt.not_before = attempt.main.fault.when.at;
+  trial.scenario.faults = attempt.known_way;
+  trial.attempts = {std::move(attempt)};
+  return trial;
+}
+
+const FaultSpan* latest_fault_before(WorldTime time, const Record& record) {
+  const auto span = std::find_if(record.faults.rbegin(), record.faults.rend(),
+                                 [&](const FaultSpan& one) { return one.from < time; });
+  return span == record.faults.rend() ? nullptr : &*span;
+}
+
+/// An attempt that came before a visit of the point, and that one run can make many times.
+const Attempt* recurring_way_to(const Point& point, const Trial& trial, const TrialRun& run) {
+  const Record& record = run.outcome.record;
+  for (const PointVisit& visit : record.events->visits) {
+    if (visit.point != point.name || visit.at > record.healed_at) continue;
+    const FaultSpan* const cause = latest_fault_before(visit.at, record);
+    if (cause == nullptr) continue;
+    const Attempt& earlier = trial.attempts.at(run.attempts_of_faults.at(cause->fault));
+    if (earlier.placement == Placement::anywhere) return &earlier;
+  }
+  return nullptr;
+}
+
+/// The attempts with a setup share a run.
+std::vector<Trial> packed_by_way(std::vector<Attempt> attempts, Trial shared) {
+  std::vector<Trial> trials;
+  shared.attempts.clear();
+  shared.skipped_attempts = 0;
+  shared.seeks_new_points = shared.is_retry = false;
+  for (Attempt& attempt : attempts) {
+    if (attempt.setup) {
+      shared.attempts.push_back(std::move(attempt));
+    } else {
+      trials.push_back(along_known_way(shared, std::move(attempt)));
+    }
+  }
+  if (!shared.attempts.empty()) trials.insert(trials.begin(), std::move(shared));
+  return trials;
+}
+
 }  // namespace
 
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
@@ -268,10 +314,7 @@ std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_c
       left.push_back(std::move(attempt));
       continue;
     }
-    attempt.setup.reset();
-    attempt.placement = Placement::exact;
-    attempt.not_before = attempt.main.fault.when.at;
-    retries.emplace_back(retry_of(trial, {attempt})).scenario.faults = attempt.known_way;
+    retries.push_back(along_known_way(retry_of(trial, {}), std::move(attempt)));
   }
   // The first attempt of a run sees the points of the run without faults, so each retry makes
   // progress.
@@ -291,11 +334,11 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
   std::set<std::string> requests;
   std::uint64_t skipped = 0;
   for (const Point& point : points_of(record)) {
-    const auto cause = std::find_if(record.faults.rbegin(), record.faults.rend(),
-                                    [&](const FaultSpan& span) { return span.from < point.first; });
-    if (usual.contains(point.name) || !point.changes || cause == record.faults.rend()) continue;
+    const FaultSpan* const cause = latest_fault_before(point.first, record);
+    if (usual.contains(point.name) || !point.changes || point.is_mirrored || cause == nullptr)
+      continue;
     if (!requests.insert(point.request).second) continue;
-    const Attempt& earlier = trial.attempts.at(run.attempts_of_faults.at(cause->fault));
+    const Attempt* const earlier = recurring_way_to(point, trial, run);
     for (const PointRule& rule : point_rules()) {
       const bool fails_renewal = point.renews && profile.reports_holds &&
                                  (rule.condition.id == FaultId::redis_error ||
@@ -311,19 +354,18 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
       Attempt& attempt = attempts.emplace_back(
           attempt_at(point, profile.has_holds && !fails_renewal ? choices.back() : choices.front(),
                      rule.condition));
-      attempt.setup = earlier.main;
-      attempt.not_before = earlier.not_before;
+      if (earlier != nullptr) {
+        attempt.setup = earlier->main;
+        attempt.not_before = earlier->not_before;
+      }
       attempt.known_way.assign(faults.begin(),
                                faults.begin() + static_cast<std::ptrdiff_t>(cause->fault) + 1);
       attempt.main.fault.when.at = point.first;
     }
   }
-  if (attempts.empty()) return {};
-  Trial next = trial;
-  next.attempts = std::move(attempts);
-  next.skipped_attempts = skipped;
-  next.seeks_new_points = next.is_retry = false;
-  return {next};
+  std::vector<Trial> trials = packed_by_way(std::move(attempts), trial);
+  if (!trials.empty()) trials.front().skipped_attempts = skipped;
+  return trials;
 }
 
 }  // namespace lockstep::assess

@@ -8,6 +8,7 @@
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "harness/assess/plan/rivals.hpp"
+#include "harness/assess/plan/symmetry.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
 #include "harness/run.hpp"
@@ -258,6 +259,7 @@ std::vector<Point> points_of(const Record& record) {
   for (Point& point : points)
     point.follows_effect |= !has_sequences && point.recurs && point.takes_effect;
   find_rivals(record, points);
+  find_mirrored_points(record, points);
   return points;
 }
 
@@ -284,6 +286,7 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   }
   learn_servers(outcome, profile);
   learn_lock(record, profile);
+  profile.mirrored_stores = mirrored_servers(record);
   return profile;
 }
 

@@ -34,6 +34,7 @@ struct Point {
   bool ends_something = false;  // a transaction or a hold
   bool renews = false;
   Rivalry rivalry{};
+  bool is_mirrored = false;  // The same point at an identical server stands for it.
 };
 
 /// In the order of their first visits.
@@ -54,11 +55,12 @@ struct Profile {
   bool has_invariants = false;
   bool uses_resource = false;
   bool has_unreadable_protocol = false;
-  std::vector<std::string> servers{};   // that the programs talk to
-  std::vector<std::string> stores{};    // those of them that may keep locks or data
-  std::vector<std::string> peers{};     // replicas that talk to each other
-  std::set<std::string> lock_stores{};  // empty if no request shows a grant
-  Duration longest_timeout{};           // of a lock function
+  std::vector<std::string> servers{};       // that the programs talk to
+  std::vector<std::string> stores{};        // those of them that may keep locks or data
+  std::vector<std::string> peers{};         // replicas that talk to each other
+  std::set<std::string> lock_stores{};      // empty if no request shows a grant
+  Duration longest_timeout{};               // of a lock function
+  std::set<std::string> mirrored_stores{};  // Identical servers stand for them.
 };
 
 /// `type` has what is known before the run.

@@ -1,0 +1,113 @@
+#include "harness/assess/plan/symmetry.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+
+namespace lockstep::assess {
+namespace {
+
+/// In rising order of importance.
+enum class Position : std::uint8_t { between, before_majority, after_majority, in_no_broadcast };
+
+Position position_after(std::size_t sent, std::size_t servers) {
+  if (servers < 3) return Position::in_no_broadcast;
+  if (sent == servers / 2 + 1) return Position::after_majority;
+  return sent == 0 || sent == servers / 2 ? Position::before_majority : Position::between;
+}
+
+/// "redis" for the replica "redis-2", and for the nodes of the services "redis-2" and "redis2".
+std::string without_number(const std::string& server) {
+  return server.substr(0, server.find_last_not_of("0123456789-_") + 1);
+}
+
+/// Shards get the same kind of request too, but for different keys.
+bool is_copy_for_other_server(const Event& one, const Event& other) {
+  return one.server != other.server && without_number(one.server) == without_number(other.server) &&
+         one.protocol != Protocol::unknown && one.shape == other.shape &&
+         std::ranges::equal(one.accesses, other.accesses, {}, &DataAccess::object,
+                            &DataAccess::object);
+}
+
+/// The most important position at which each point was visited.
+std::map<std::string, Position> positions_in(const Record& record) {
+  struct Request {
+    const PointVisit* visit;
+    const Event* event;
+  };
+  std::map<std::string, std::vector<std::vector<Request>>> broadcasts;  // by client
+  for (const PointVisit& visit : record.events->visits) {
+    if (!visit.event) continue;
+    const Event& event = record.events->events[*visit.event];
+    const auto is_copy = [&](const Request& one) {
+      return is_copy_for_other_server(*one.event, event);
+    };
+    auto& own = broadcasts[visit.client];
+    if (own.empty() || !std::ranges::all_of(own.back(), is_copy)) own.emplace_back();
+    own.back().push_back({&visit, &event});
+  }
+  std::map<std::string, Position> positions;
+  for (const auto& own : std::views::values(broadcasts)) {
+    for (const std::vector<Request>& all : own) {
+      for (std::size_t i = 0; i < all.size() && all[i].visit->at <= record.healed_at; ++i) {
+        Position& position = positions[all[i].visit->point];
+        position = std::max(position, position_after(i, all.size()));
+      }
+    }
+  }
+  return positions;
+}
+
+std::string request_to_group(const Point& point) {
+  return without_number(point.request);  // It ends with the server's name.
+}
+
+}  // namespace
+
+void find_mirrored_points(const Record& record, std::vector<Point>& points) {
+  const std::map<std::string, Position> positions = positions_in(record);
+  std::map<std::string, std::vector<Point*>> twins;
+  std::set<std::string> recurring;
+  for (Point& point : points) {
+    if (point.server.empty() || !point.request.ends_with(point.server) ||
+        !positions.contains(point.name))
+      continue;
+    twins[request_to_group(point) + point.name.substr(point.request.size())].push_back(&point);
+    if (point.recurs) recurring.insert(request_to_group(point));
+  }
+  for (const std::vector<Point*>& all : std::views::values(twins)) {
+    for (Point* const point : all) {
+      const bool is_rare = !point->recurs && recurring.contains(request_to_group(*point));
+      const Position needed = is_rare ? Position::after_majority : Position::before_majority;
+      const auto stands_for_it = [&](const Point* other) {
+        return positions.at(other->name) >= needed && (other->recurs || !point->recurs);
+      };
+      point->is_mirrored = !stands_for_it(point) && std::ranges::any_of(all, stands_for_it);
+    }
+  }
+}
+
+std::set<std::string> mirrored_servers(const Record& record) {
+  const std::map<std::string, Position> positions = positions_in(record);
+  std::map<std::string, std::set<std::string>> families;
+  std::set<std::string> special;
+  for (const PointVisit& visit : record.events->visits) {
+    if (!visit.event || !positions.contains(visit.point)) continue;
+    const Event& event = record.events->events[*visit.event];
+    if (positions.at(visit.point) != Position::in_no_broadcast) {
+      families[without_number(event.server)].insert(event.server);
+    } else if (may_change(event) && !visit.is_first_on_connection) {
+      special.insert(event.server);
+    }
+  }
+  std::set<std::string> mirrored;
+  for (const std::set<std::string>& family : std::views::values(families)) {
+    for (const std::string& server : family) {
+      if (server != *family.begin() && server != *family.rbegin() && !special.contains(server))
+        mirrored.insert(server);
+    }
+  }
+  return mirrored;
+}
+
+}  // namespace lockstep::assess

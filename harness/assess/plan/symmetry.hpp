@@ -1,0 +1,19 @@
+#pragma once
+// If a client sends one request to several identical servers, it matters how many of them have got
+// it when a fault occurs, and not which ones.
+
+#include <vector>
+
+#include "harness/assess/plan/profile.hpp"
+
+namespace lockstep::assess {
+
+/// Sets Point::is_mirrored. Three positions of a broadcast remain: before it, after the largest
+/// minority, and after the smallest majority. A rare form of a recurring request keeps the last.
+void find_mirrored_points(const Record& record, std::vector<Point>& points);
+
+/// The servers that only broadcasts change, except the first and the last of each family. In the
+/// middle of a broadcast, one of those two has got the request, and the other has not.
+std::set<std::string> mirrored_servers(const Record& record);
+
+}  // namespace lockstep::assess
