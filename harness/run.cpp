@@ -17,6 +17,7 @@
 #include "harness/directed_faults.hpp"
 #include "harness/distrust.hpp"
 #include "harness/recorder.hpp"
+#include "harness/run_count.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
 #include "workloads/workload.hpp"
@@ -497,6 +498,7 @@ Outcome run(const Scenario& scenario, const RunOptions& options) {
       if (options.director != nullptr) options.director->start_over();
     }
   }();
+  ++finished_runs();
   if (!pauses.empty()) check_dependence_on_cpu_time(outcome, pauses, options);
   return outcome;
 }

@@ -108,6 +108,10 @@ lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep:
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
   programs/deployment/committed_finding.sh $<TARGET_FILE:lockstep>)
+foreach(part Answer Work Cache)
+  lockstep_script_test(Effort.ATestAnswersEarlyAndRepeatsNoWork/${part} cli 600
+    cli/assess/effort_test.py $<TARGET_FILE:lockstep> ${part})
+endforeach()
 foreach(kind Semaphores ReadWriteLocks Leases LateRivals)
   lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600
     cli/assess/lock_kinds_test.py $<TARGET_FILE:lockstep> ${kind})

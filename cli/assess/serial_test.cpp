@@ -67,10 +67,10 @@ bool SerialTest::is_due() const {
   return is_only_check_ || (job_.shard.index == 0 && job_.request.serializable);
 }
 
-void SerialTest::run(const assess::LockType& type,
-                     const std::function<void(std::uint64_t runs)>& on_progress) {
+void SerialTest::run(const assess::LockType& type, const std::function<void()>& on_start) {
   has_run_ = is_due();
   if (!has_run_) return;
+  on_start();
   directed::OracleOptions options{
       .longest_stop = type.tolerated_delay > 0s ? type.tolerated_delay : Order().longest_stop,
       .accepted = accepted_data_of(job_),
@@ -83,7 +83,7 @@ void SerialTest::run(const assess::LockType& type,
         const auto found = std::ranges::find(known, scenario, &Outcome::scenario);
         if (found != known.end()) return *found;
         if (CancellationScope::is_cancelled()) return Outcome();
-        on_progress(++runs_);
+        ++runs_;
         return known.emplace_back(assess::run_trial({.scenario = scenario}, job_.bounds).outcome);
       });
   if (!result_.failure) {

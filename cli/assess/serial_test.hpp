@@ -23,8 +23,7 @@ class SerialTest {
   SerialTest(const TestJob& job, const assess::Findings& findings);
 
   /// Does nothing unless the comparison was asked for, or the test has no other check.
-  void run(const assess::LockType& type,
-           const std::function<void(std::uint64_t runs)>& on_progress);
+  void run(const assess::LockType& type, const std::function<void()>& on_start);
   /// The interleaving that matches no serial order, with its trace and its experiment.
   const std::optional<Outcome>& failure() const { return failure_; }
   /// Adds the coverage and the saved findings. The report must have its findings.

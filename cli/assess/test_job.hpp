@@ -48,6 +48,7 @@ struct TestJob {
   std::vector<SavedRunOfTest> saved_comparisons{};  // the findings of the serial oracle
   std::map<std::string, std::int64_t> margins{};    // that the acceptance of a risk relies on
   bool measures_margins = true;
+  bool shows_every_cause = true;  // The short report has only that of its first risk.
 };
 
 /// The target is `request.scenario.lock`.

@@ -2,9 +2,12 @@
 // Shows how far a test has come and how long it will take, and notes when each finding appeared.
 
 #include <chrono>
+#include <list>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "cli/sweep/progress.hpp"
@@ -12,15 +15,31 @@
 
 namespace lockstep {
 
+/// Several threads may use it at once. Its own thread shows the line, also during a long run.
 class TestProgress {
  public:
+  /// While it lives, the line names this work instead of the search.
+  class Phase {
+   public:
+    Phase(TestProgress& progress, std::string name);
+    Phase(const Phase&) = delete;
+    Phase& operator=(const Phase&) = delete;
+    ~Phase();
+
+   private:
+    TestProgress& progress_;
+    std::list<std::string>::iterator name_;
+  };
+
   /// `limit` is the time after which the search ends at the latest.
   TestProgress(Terminal& terminal, Duration limit);
 
   void update(const assess::SearchProgress& progress,
               const std::optional<assess::Symptom>& symptom);
-  void show_explaining();
-  void show_comparing(std::uint64_t runs);
+  /// Prints a line that stays.
+  void announce(const std::string& message);
+  /// Notes the time at which a run first showed the symptom.
+  void note(const assess::Symptom& symptom);
 
   /// The time that the whole search needs; zero if that is not known yet.
   Duration estimate() const { return estimate_; }
@@ -31,8 +50,9 @@ class TestProgress {
  private:
   using Clock = std::chrono::steady_clock;
 
-  Duration time_needed(const assess::SearchProgress& progress) const;
-  std::string line(const assess::SearchProgress& progress) const;
+  void keep_showing(const std::stop_token& stop);
+  Duration time_needed() const;
+  std::string line() const;
 
   Terminal& terminal_;
   Progress display_;
@@ -44,6 +64,14 @@ class TestProgress {
   Duration cpu_before_;
   std::optional<Duration> first_bug_;
   std::map<std::pair<FindingKind, std::string>, std::pair<Duration, Duration>> found_;
+  std::uint64_t runs_before_;
+  assess::SearchProgress search_;
+  std::list<std::string> phases_;
+  Clock::time_point search_paused_ = begin_;  // by the first of the phases
+  Clock::time_point work_grew_ = begin_;
+  bool has_shown_error_ = false;
+  mutable std::recursive_mutex mutex_;
+  std::jthread ticker_;  // last, because it uses the other members
 };
 
 }  // namespace lockstep

@@ -3,26 +3,19 @@
 #include <atomic>
 #include <chrono>
 #include <filesystem>
-#include <tuple>
+#include <mutex>
 
 #include <fmt/core.h>
 #include "cli/assess/acceptance.hpp"
 #include "cli/assess/catalog_fixes.hpp"
+#include "cli/assess/investigation.hpp"
 #include "cli/assess/saved_findings.hpp"
 #include "cli/assess/serial_test.hpp"
 #include "cli/assess/test_coverage.hpp"
 #include "cli/assess/test_progress.hpp"
-#include "cli/input/saved_scenarios.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/analysis/counterfactual.hpp"
-#include "harness/analysis/source_lines.hpp"
-#include "harness/assess/experiments/controls.hpp"
-#include "harness/assess/experiments/director.hpp"
-#include "harness/assess/experiments/margins.hpp"
-#include "harness/assess/experiments/reduction.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
@@ -60,6 +53,7 @@ class TestRun {
  public:
   TestRun(const TestJob& job, Terminal& terminal)
       : job_(job),
+        is_quiet_(terminal.quiet),
         plan_(plan_for(job)),
         progress_(terminal, job.budget.value_or(longest_test)),
         pool_(static_cast<unsigned>(job.request.workers)) {}
@@ -71,10 +65,8 @@ class TestRun {
     if (findings.has_bug()) {
       std::erase_if(list, [](const auto& one) { return one.symptom.kind != FindingKind::bug; });
     }
-    if (!list.empty()) progress_.show_explaining();
-    std::vector<Explained> explained(list.size());
-    pool_.for_each(list.size(),
-                   [&](std::size_t i) { explained[i] = explain(list[i], findings.evidence); });
+    const TestProgress::Phase phase(progress_, "completing the report");
+    std::vector<Explained> explained = investigate(list, findings.evidence);
     SearchEnd end{interrupt_.flag(), progress_.estimate()};
     for (std::size_t i = list.size(); i-- > 0;) {
       if (!explained[i].doubtful_check) continue;
@@ -91,8 +83,7 @@ class TestRun {
     std::vector<reports::TestFinding> all;
     all.reserve(explained.size());
     for (const Explained& one : explained) all.push_back(one.finding);
-    const bool is_cluster = !server_groups_of(job_.options.base).empty();
-    for (const std::size_t i : reports::order_of(all, is_cluster)) {
+    for (const std::size_t i : reports::order_of(all, is_cluster())) {
       report.findings.push_back(std::move(all[i]));
       finished.runs.push_back(std::move(explained[i].run));
       finished.conditions.push_back(i < list.size() ? list[i].trial.conditions
@@ -122,7 +113,7 @@ class TestRun {
 
  private:
   void warn_about_time(reports::TestReport& report) const {
-    if (was_hurried_) {
+    if (context_.was_hurried) {
       report.warnings.emplace_back(
           "there was no time to shrink every finding, so a saved run may have more faults than it "
           "needs");
@@ -133,24 +124,26 @@ class TestRun {
   }
 
   assess::Findings search() {
-    const assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
-                                        job_.request.runs,
-                                        job_.bounds,
-                                        job_.shard.index,
-                                        job_.shard.count,
-                                        [this] { return should_stop(); },
-                                        [this](const assess::SearchProgress& progress,
-                                               const std::optional<assess::Symptom>& symptom) {
-                                          if (symptom && symptom->kind != FindingKind::note)
-                                            has_findings_ = true;
-                                          progress_.update(progress, symptom);
-                                        }};
+    assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
+                                  job_.request.runs,
+                                  job_.bounds,
+                                  job_.shard.index,
+                                  job_.shard.count,
+                                  [this] { return should_stop(); },
+                                  [this](const assess::SearchProgress& progress,
+                                         const std::optional<assess::Symptom>& symptom) {
+                                    if (symptom && symptom->kind != FindingKind::note)
+                                      has_findings_ = true;
+                                    progress_.update(progress, symptom);
+                                  }};
+    if (!is_quiet_) options.on_bug = std::bind_front(&TestRun::answer_early, this);
     return assess::search(*plan_, options, pool_);
   }
 
   std::optional<Explained> compare(SerialTest& serial) {
     const CancellationScope scope([this] { return has_used(search_percent); });
-    serial.run(plan_->type(), [this](std::uint64_t runs) { progress_.show_comparing(runs); });
+    std::optional<TestProgress::Phase> phase;
+    serial.run(plan_->type(), [&] { phase.emplace(progress_, "comparing with serial orders"); });
     const std::optional<Outcome>& run = serial.failure();
     if (!run) return std::nullopt;
     const std::string id(not_serializable_risk);
@@ -183,110 +176,114 @@ class TestRun {
            (!job_.budget && Clock::now() - begin_ >= longest_test);
   }
 
-  /// Without the time for a run with a trace, the run that is at hand is explained.
-  Outcome explained_run(assess::Reduction& reduction) {
-    std::optional<CancellationScope> scope;
-    if (plan_->type().is_program) scope.emplace([this] { return has_used(explain_percent); });
-    Outcome outcome;
-    if (!CancellationScope::is_cancelled())
-      outcome = assess::run_traced(reduction.scenario(), job_.bounds);
-    if (CancellationScope::is_cancelled()) outcome = *reduction.outcome();
-    outcome.kept_for = {reduction.symptom().property};
-    if (!outcome.failure.empty() || CancellationScope::is_cancelled() || interrupt_.flag())
-      return outcome;
-    if (!plan_->type().is_program) {
-      const NamedScenario* const known = known_bug_of(outcome.scenario);
-      add_counterfactuals(outcome,
-                          known == nullptr ? nullptr : find_named_scenario(known->name + "-fixed"));
-      return outcome;
-    }
-    find_needed_faults(outcome, [&](const Scenario& other) { return reduction.outcome_of(other); });
-    if (!CancellationScope::is_cancelled()) try_fixes(outcome, std::nullopt, {});
-    if (!CancellationScope::is_cancelled()) find_source_lines(outcome, job_.bounds);
-    return outcome;
+  bool is_cluster() const { return !server_groups_of(job_.options.base).empty(); }
+
+  void announce_bug(Outcome run, const std::string& property) {
+    if (is_quiet_ || has_announced_.exchange(true)) return;
+    run.kept_for = {property};
+    const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(run);
+    progress_.announce("BUG found: " +
+                       (diagnosis ? diagnosis->result : property + " was violated"));
   }
 
-  std::optional<InvariantResult> doubtful_check_of(const assess::Finding& finding,
-                                                   const assess::TestEvidence& evidence,
-                                                   assess::Reduction& reduction) {
-    if (!finding.run || finding.symptom.property != "invariants") return std::nullopt;
-    const CancellationScope scope([this] { return has_used(explain_percent); });
-    auto check = assess::check_that_never_passes(
-        finding.run->outcome, evidence.passed_invariants,
-        [&](const Scenario& control) { return reduction.outcome_of(control); });
-    if (!check || !CancellationScope::is_cancelled()) return check;
-    lacks_control_ = true;
-    return std::nullopt;
+  /// Prints the first bug and its cause while the search goes on.
+  void answer_early(const assess::EarlyBug& early) {
+    const assess::Finding& found = early.finding;
+    progress_.note(found.symptom);
+    const std::unique_lock lock(early_mutex_, std::try_to_lock);
+    // A search with a limit needs its time, or ends at once. Shrinking needs the type of the lock.
+    const bool may_explain =
+        early.is_kept && !job_.budget && !job_.request.runs && plan_->is_complete();
+    if (!lock || early_ || (has_announced_ && !may_explain) || doubted_.contains(found.symptom.id))
+      return;
+    auto bug = std::make_unique<Investigation>(found, early.type, context_);
+    const Investigation::Control control = bug->check_invariant(early.evidence);
+    if (control.doubtful_check || control.was_cut_short) {
+      doubted_.insert(found.symptom.id);
+      return;
+    }
+    announce_bug(found.run->outcome, found.symptom.property);
+    if (!may_explain) return;
+    bug->shrink();
+    bug->explain();
+    if (!interrupt_.flag()) progress_.announce("BUG cause: " + bug->finding().diagnosis.cause);
+    early_ = std::move(bug);
   }
 
-  void add_margin(reports::TestFinding& finding, assess::Reduction& reduction) {
-    const FaultScale* const scale = scale_of(finding.id);
-    if (scale == nullptr || finding.kind != FindingKind::risk || !job_.measures_margins) return;
-    if (job_.margins.contains(finding.id)) finding.relied_on = job_.margins.at(finding.id);
-    const CancellationScope scope([this] { return has_used(explain_percent); });
-    finding.margin = assess::measure_margin(
-        *scale, reduction.scenario(), *plan_, finding.relied_on,
-        [&](const Scenario& scenario) { return reduction.outcome_of(scenario); });
-    finding.accepted &= !lacks_margin(finding);
-  }
-
-  Explained explain(const assess::Finding& finding, const assess::TestEvidence& evidence) {
-    const assess::LockType type = plan_->type();
-    assess::Reduction reduction(finding, type, job_.bounds);
-    if (auto check = doubtful_check_of(finding, evidence, reduction))
-      return {{}, {}, std::move(check)};
-    const bool is_note = finding.symptom.kind == FindingKind::note;
-    const std::optional<std::size_t> saved = finding.trial.saved;
-    // A saved finding is small already, and a built-in scenario is a story that must stay whole.
-    const bool is_small = saved && (job_.has_only_saved_runs || !job_.findings_directory.empty() ||
-                                    known_bug_of(finding.trial.scenario) != nullptr);
-    if (!is_note && !is_small) {
-      const CancellationScope scope([this] { return has_used(shrink_percent); });
-      reduction.shrink();
-      if (CancellationScope::is_cancelled()) was_hurried_ = true;
+  std::vector<Explained> investigate(const std::vector<assess::Finding>& list,
+                                     const assess::TestEvidence& evidence) {
+    std::vector<std::unique_ptr<Investigation>> all(list.size());
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      const bool has_begun = early_ && early_->found().run == list[i].run;
+      all[i] = has_begun ? std::exchange(early_, nullptr)
+                         : std::make_unique<Investigation>(list[i], plan_->type(), context_);
     }
-    const assess::Symptom& symptom = reduction.symptom();
-    const std::optional<std::string> reason =
-        symptom.kind == FindingKind::risk ? acceptance_of(job_, symptom.id) : std::nullopt;
-    Explained explained{{.id = symptom.id,
-                         .kind = symptom.kind,
-                         .accepted = reason.has_value(),
-                         .runs = finding.runs,
-                         .seed = finding.trial.scenario.seed,
-                         .reason = reason.value_or(""),
-                         .rejected_a_write = finding.rejected_a_write}};
-    if (type.is_program) {
-      std::tie(explained.finding.found_after, explained.finding.found_after_cpu) =
-          progress_.time_to(finding.symptom);
+    std::vector<Explained> explained(list.size());
+    pool_.for_each(all.size(), [&](std::size_t i) {
+      const Investigation::Control control = all[i]->check_invariant(evidence);
+      if (control.was_cut_short) lacks_control_ = true;
+      explained[i].doubtful_check = control.doubtful_check;
+      if (control.doubtful_check) return;
+      all[i]->shrink();
+      if (all[i]->finding().kind == FindingKind::bug && list[i].run && !control.was_cut_short)
+        announce_bug(list[i].run->outcome, list[i].symptom.property);
+    });
+    std::vector<Investigation*> confirmed;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (!explained[i].doubtful_check) confirmed.push_back(all[i].get());
     }
-    if (is_note) return explained;
-    explained.run = explained_run(reduction);
-    reports::Diagnosis& diagnosis = explained.finding.diagnosis;
-    if (!explained.run.failure.empty()) {
-      diagnosis = {.result = "the lock's code crashed", .cause = explained.run.failure};
-      diagnosis.property = symptom.property;
-      return explained;
-    }
-    diagnosis =
-        reports::diagnose(explained.run)
-            .value_or(reports::Diagnosis{.result = symptom.property + " was violated",
-                                         .cause = "The failure did not recur with the same seed, "
-                                                  "so the target is not deterministic."});
-    add_margin(explained.finding, reduction);
-    if (type.is_program && explained.run.trace.entries.empty() && diagnosis.fix.text.empty()) {
-      diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
+    explain_what_is_shown(std::move(confirmed));
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      explained[i].finding = all[i]->finding();
+      explained[i].finding.runs = list[i].runs;
+      explained[i].finding.rejected_a_write = list[i].rejected_a_write;
+      explained[i].run = all[i]->take_run();
     }
     return explained;
   }
 
+  void explain_what_is_shown(std::vector<Investigation*> all) {
+    const auto is_bug = [](const auto* one) { return one->finding().kind == FindingKind::bug; };
+    if (std::ranges::any_of(all, is_bug)) {
+      std::erase_if(all, std::not_fn(is_bug));
+      return pool_.for_each(all.size(), [&](std::size_t i) { all[i]->explain(); });
+    }
+    std::vector<reports::TestFinding> findings(all.size());
+    pool_.for_each(all.size(), [&](std::size_t i) {
+      // Only these margins can change the order. The others must not use up the time for a cause.
+      const std::string& id = all[i]->finding().id;
+      const auto has_id = [&](const auto* one) { return one->finding().id == id; };
+      if (job_.margins.contains(id) || std::ranges::count_if(all, has_id) > 1)
+        all[i]->measure_margin();
+      findings[i] = all[i]->finding();
+    });
+    const std::vector<std::size_t> order = reports::order_of(findings, is_cluster());
+    pool_.for_each(order.size(), [&](std::size_t i) {
+      Investigation& one = *all[order[i]];
+      if (job_.shows_every_cause || !plan_->type().is_program || (i == 0 && is_open(one.finding())))
+        one.explain();
+      one.measure_margin();
+    });
+  }
+
   const TestJob& job_;
+  const bool is_quiet_;
   const Clock::time_point begin_ = Clock::now();
   const std::unique_ptr<assess::NarrowedPlan> plan_;
   std::atomic<bool> has_findings_ = false;
-  std::atomic<bool> was_hurried_ = false;
   std::atomic<bool> lacks_control_ = false;
   InterruptScope interrupt_;
   TestProgress progress_;
+  InvestigationContext context_{job_,
+                                *plan_,
+                                progress_,
+                                interrupt_.flag(),
+                                [this] { return has_used(shrink_percent); },
+                                [this] { return has_used(explain_percent); }};
+  std::atomic<bool> has_announced_ = false;
+  std::mutex early_mutex_;  // for the next two, during the search
+  std::unique_ptr<Investigation> early_;
+  std::set<std::string> doubted_;  // the bugs whose invariant may be wrong
   assess::WorkerPool pool_;
 };
 

@@ -47,8 +47,15 @@ std::vector<std::string> targets_of(const TestRequest& request) {
   return all;
 }
 
+bool shows_every_cause(const TestRequest& request, const VerbContext& context) {
+  const auto& environment = context.terminal.environment;
+  return context.json || context.verbose || !request.output.empty() || !request.junit.empty() ||
+         !request.exports.empty() || (environment && environment("GITHUB_ACTIONS") == "true");
+}
+
 /// Checks all targets and their output directories before the first test starts.
-Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& shard) {
+Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& shard,
+                                      const VerbContext& context) {
   const std::vector<std::string> targets = targets_of(request);
   if (targets.size() > 1 && (request.dry_run || shard.count > 1))
     return wrong_usage("this option needs a single target",
@@ -60,6 +67,7 @@ Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& s
     Checked<TestJob> job = test_job_of(one);
     if (!job) return complain(job.error());
     job->shard = shard;
+    job->shows_every_cause = shows_every_cause(request, context);
     if (targets.size() > 1 && !request.output.empty()) {
       job->request.output = path_in(request.output, directory_name_for(*job, jobs.size()));
       if (const Checked<void> ok = check_output(job->request.output); !ok)
@@ -157,7 +165,7 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
   if (!exports) return complain(exports.error());
   const Checked<void> writable = check_machines(request.junit, request.output);
   if (!writable) return complain(writable.error());
-  const Checked<std::vector<TestJob>> jobs = jobs_of(request, *shard);
+  const Checked<std::vector<TestJob>> jobs = jobs_of(request, *shard, context);
   if (!jobs) return complain(jobs.error());
   if (request.dry_run) return dry_run(jobs->front(), context);
 

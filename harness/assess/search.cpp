@@ -8,6 +8,7 @@
 #include "core/cancellation.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/isolation/divergence.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -20,8 +21,12 @@ constexpr std::uint64_t attempts_per_short_run = 6;
 
 std::uint64_t work_of(const Trial& trial) {
   if (trial.is_probe) return 0;
-  const std::uint64_t pairs = trial.seeks_new_points ? 2 : 0;
-  return 1 + pairs + trial.attempts.size() / attempts_per_short_run + trial.episode_faults.size();
+  return 1 + trial.attempts.size() / attempts_per_short_run + trial.episode_faults.size();
+}
+
+/// It stands for the trials at new points until they are known.
+std::uint64_t expected_work_after(const Trial& trial) {
+  return trial.seeks_new_points ? 2 : 0;
 }
 
 /// A quick test ends at any bug.
@@ -40,7 +45,7 @@ class Round {
     size_ = all.size();
     for (std::size_t i = 0; i < all.size(); ++i) {
       if (!all[i].is_probe && i % options.shards != options.shard) continue;
-      progress_.work_planned += work_of(all[i]);
+      progress_.work_planned += work_of(all[i]) + expected_work_after(all[i]);
       lanes_.emplace_back().steps.push_back({std::move(all[i])});
     }
     limit_ = lanes_.size();
@@ -61,10 +66,19 @@ class Round {
   std::size_t trials_of_all_shards() const { return size_; }
 
   void run(WorkerPool& pool) {
-    pool.for_each(lanes_.size(), [this](std::size_t index) { run_lane(index); });
+    // Each kind of fault gets one run before any gets a second one.
+    const std::size_t first = type_.is_program ? lanes_of_different_faults() : 0;
+    pool.for_each(first, [this](std::size_t index) { run_lane(index, true); });
+    if (!has_ended_) limit_ += postponed_.size();
+    for (std::size_t i = first; Trial & trial : std::exchange(postponed_, {}))
+      lanes_.emplace(lanes_.begin() + static_cast<std::ptrdiff_t>(i++))->steps = {
+          {std::move(trial)}};
+    pool.for_each(lanes_.size() - first,
+                  [&](std::size_t index) { run_lane(first + index, false); });
     // After a stop, some results wait behind a trial that never ran.
     for (; added_ < limit_; ++added_) add(lanes_[added_]);
     for (; added_ < lanes_.size(); ++added_) add_unmade(lanes_[added_].steps.front().trial);
+    for (const Trial& trial : postponed_) add_unmade(trial);
   }
 
  private:
@@ -76,42 +90,97 @@ class Round {
   struct Lane {
     std::deque<Step> steps;
     std::optional<Outcome> probe;
+    std::vector<Trial> postponed;
     bool is_finished = false;
   };
 
-  void run_lane(std::size_t index) {
+  std::size_t lanes_of_different_faults() const {
+    std::set<std::string_view> faults;
+    for (std::size_t i = 0; i < lanes_.size(); ++i) {
+      const Trial& trial = lanes_[i].steps.front().trial;
+      if (!trial.saved && !faults.insert(trial.conditions.front().summary).second) return i;
+    }
+    return lanes_.size();
+  }
+
+  /// Returns nothing if the run was cut short.
+  std::optional<TrialRun> make(const Trial& trial, std::size_t index) {
+    std::unique_lock lock(mutex_);
+    progress_.fault = trial.saved ? "saved runs" : trial.conditions.front().summary;
+    if (options_.on_progress) options_.on_progress(progress_, std::nullopt);
+    lock.unlock();
+    TrialRun made = run_trial(trial, options_.bounds);
+    if (CancellationScope::is_cancelled()) return std::nullopt;
+    if (!type_.is_program) return made;
+    if (options_.on_bug && !trial.is_silent) report_fresh_bug(trial, made, index);
+    // The first probe also shows whether a program is deterministic.
+    if (is_first_ && index == 0 && made.outcome.gave_up.empty() && made.outcome.failure.empty()) {
+      Outcome checked = made.outcome;
+      check_programs_repeat(checked, options_.bounds.events);
+      if (!CancellationScope::is_cancelled()) made.outcome = std::move(checked);
+    }
+    return made;
+  }
+
+  void report_fresh_bug(const Trial& trial, const TrialRun& made, std::size_t index) {
+    std::unique_lock lock(mutex_);
+    if (index != added_ || has_ended_) return;  // An earlier lane may still end the search.
+    TestEvidence evidence = findings_.evidence;
+    lock.unlock();
+    const std::optional<Symptom> symptom = classify(made.outcome, trial, type_);
+    if (!symptom || symptom->kind != FindingKind::bug) return;
+    evidence.add(evidence_of(made.outcome.record));
+    options_.on_bug({{*symptom, trial, std::make_shared<TrialRun>(made)}, evidence, type_});
+  }
+
+  void report_kept_bugs() {
+    std::unique_lock lock(mutex_);
+    if (!type_.is_program || !options_.on_bug || !findings_.has_bug()) return;
+    const Findings so_far = findings_;
+    lock.unlock();
+    for (const Finding& one : so_far.list) {
+      if (one.symptom.kind == FindingKind::bug)
+        options_.on_bug({one, so_far.evidence, type_, true});
+    }
+  }
+
+  void run_lane(std::size_t index, bool postpones) {
     const CancellationScope scope(options_.should_stop);
+    report_kept_bugs();
     Lane& lane = lanes_[index];
     for (std::size_t i = 0; i < lane.steps.size() && is_wanted(index); ++i) {
       const Trial& trial = lane.steps[i].trial;
-      // The first probe also shows whether a program is deterministic, because it is run twice.
-      TrialRun made = run_trial(trial, options_.bounds, is_first_ && index == 0);
-      if (CancellationScope::is_cancelled()) return;
+      std::optional<TrialRun> whole = make(trial, index);
+      if (!whole) return;
+      TrialRun& made = *whole;
       TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
       if (result.symptom &&
           fails_by_long_work_alone(trial, *result.symptom, type_, options_.bounds))
         result.symptom->id = name_of(FaultId::long_work);
       const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
                                    result.symptom->kind == FindingKind::bug;
+      std::uint64_t new_work = 0;
       for (Trial& next : plan_.follow_up(trial, made, result.is_conclusive)) {
-        if (!ends_quick_test) lane.steps.push_back({std::move(next)});
+        if (ends_quick_test) break;
+        new_work += work_of(next) + expected_work_after(next);
+        if (postpones && !trial.saved) {
+          lane.postponed.push_back(std::move(next));
+        } else {
+          lane.steps.push_back({std::move(next)});
+        }
       }
       if (trial.is_probe) lane.probe = made.outcome;
       if (result.symptom && type_.is_program)
         result.run = std::make_shared<TrialRun>(std::move(made));
       const std::lock_guard lock(mutex_);
       ++progress_.runs;
-
-      const bool is_last = i + 1 == lane.steps.size();
-      // Each further seed of a saved run is work that the round did not plan.
-      if (trial.saved && !is_last) progress_.work_planned += work_of(trial);
-      if (trial.saved || is_last) progress_.work_done += work_of(lane.steps.front().trial);
+      progress_.work_planned = progress_.work_planned + new_work - expected_work_after(trial);
+      progress_.work_done += work_of(trial);
       progress_.program_error = result.program_error;
-      progress_.fault = trial.saved ? "saved runs" : trial.conditions.front().summary;
       if (options_.on_progress)
         options_.on_progress(progress_, trial.is_silent ? std::nullopt : result.symptom);
     }
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     lane.is_finished = true;
     for (; added_ < limit_ && lanes_[added_].is_finished; ++added_) add(lanes_[added_]);
   }
@@ -142,8 +211,10 @@ class Round {
     if (lane.probe && !findings_.first_run)
       findings_.first_run = std::make_shared<const Outcome>(*lane.probe);
     if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);
-    if (type_.is_program && (has_final_bug(findings_, options_) || !findings_.divergence.empty()))
-      limit_ = std::min(limit_, added_ + 1);
+    has_ended_ |=
+        type_.is_program && (has_final_bug(findings_, options_) || !findings_.divergence.empty());
+    if (has_ended_) limit_ = std::min(limit_, added_ + 1);
+    std::ranges::move(lane.postponed, std::back_inserter(postponed_));
     lane = {};
   }
 
@@ -154,6 +225,8 @@ class Round {
   LockType type_;
   std::mutex mutex_;
   std::deque<Lane> lanes_;
+  std::vector<Trial> postponed_;  // by the lanes that were added
+  bool has_ended_ = false;
   SearchProgress progress_;
   std::size_t size_ = 0;
   std::size_t added_ = 0;

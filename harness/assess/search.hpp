@@ -17,8 +17,16 @@ struct SearchProgress {
   std::uint64_t work_done = 0;
   std::uint64_t work_planned = 0;
   bool is_new_round = false;
-  std::string_view fault{};     // of the latest run
+  std::string_view fault{};     // of the run that began last
   std::string program_error{};  // of the latest run
+};
+
+/// A bug of real programs that the result will have, with what is known so far.
+struct EarlyBug {
+  Finding finding;
+  TestEvidence evidence;
+  LockType type;
+  bool is_kept = false;  // The result has this very run, unless a later one shows more damage.
 };
 
 struct SearchOptions {
@@ -32,8 +40,10 @@ struct SearchOptions {
   std::uint64_t shards = 1;
   /// Called by all threads, also during runs. Once it has returned true, it must keep doing so.
   std::function<bool()> should_stop{};
-  /// Called by one thread at a time, when a round begins and after each run.
+  /// Called by one thread at a time, when a round begins, and before and after each run.
   std::function<void(const SearchProgress&, const std::optional<Symptom>&)> on_progress{};
+  /// It may be called again for the same bug, also by several threads at once. It may make runs.
+  std::function<void(const EarlyBug&)> on_bug{};
 };
 
 /// The result does not depend on the number of workers, unless `should_stop` ends the search.

@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <string>
 
+#include "tests/support/progress_lines.hpp"
+
 namespace lockstep {
 
 struct Said {
@@ -23,6 +25,7 @@ inline Said shell(const std::string& line) {
   while (const std::size_t got = fread(buffer.data(), 1, buffer.size(), out)) {
     said.text.append(buffer.data(), got);
   }
+  said.text = without_progress(said.text);
   said.code = WEXITSTATUS(pclose(out));
   return said;
 }

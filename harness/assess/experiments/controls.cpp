@@ -41,8 +41,15 @@ std::optional<InvariantResult> check_that_never_passes(
   const auto passes_in = [&](const Scenario& control) {
     return has_one_of(evidence_of(run(control).record).passed_invariants);
   };
-  if (violated.empty() || has_one_of(passed) || passes_in(one_at_a_time(failed)))
-    return std::nullopt;
+  if (violated.empty() || has_one_of(passed)) return std::nullopt;
+  // Most invariants pass in the initial state, or after the first request.
+  if (const auto& requests = failed.record.application.requests; !requests.empty()) {
+    Scenario brief = one_at_a_time(failed);
+    brief.duration = std::chrono::ceil<std::chrono::milliseconds>(
+        std::max<Duration>(requests.front().sent - failed.record.cluster.ready_at, 0s) + 200ms);
+    if (passes_in(brief)) return std::nullopt;
+  }
+  if (passes_in(one_at_a_time(failed))) return std::nullopt;
   // An invariant about the final state may need all replicas and requests.
   constexpr std::uint64_t seeds = 3;
   if (std::ranges::any_of(without_faults(failed.scenario, seeds), passes_in)) return std::nullopt;

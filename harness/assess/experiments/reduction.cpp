@@ -20,23 +20,26 @@ constexpr int tries_alone = 3;
 
 }  // namespace
 
-Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds& bounds)
+Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds& bounds,
+                     KnownRuns& shared)
     : finding_(finding),
       type_(type),
       bounds_(bounds),
       symptom_(finding.symptom),
       scenario_(finding.run ? finding.run->outcome.scenario : finding.trial.scenario),
-      best_(finding.run) {
-  if (best_) runs_.push_back(best_);
+      best_(finding.run),
+      shared_(shared) {
+  if (best_) own_.add(best_);
 }
 
 std::shared_ptr<const TrialRun> Reduction::run(const Trial& trial) {
-  const auto known = std::ranges::find_if(runs_, [&](const auto& one) {
-    return trial.attempts.empty() && one->outcome.scenario == trial.scenario;
-  });
-  if (known != runs_.end()) return *known;
+  if (trial.attempts.empty()) {
+    if (auto known = own_.find(trial.scenario)) return known;
+    if (auto known = shared_.find(trial.scenario)) return known;
+  }
   auto made = std::make_shared<const TrialRun>(run_trial(trial, bounds_));
-  if (type_.is_program && !CancellationScope::is_cancelled()) runs_.push_back(made);
+  if (type_.is_program && !CancellationScope::is_cancelled())
+    (trial.attempts.empty() ? shared_ : own_).add(made);
   return made;
 }
 

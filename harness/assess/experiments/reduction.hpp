@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "harness/assess/experiments/known_runs.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/contained.hpp"
 
@@ -13,7 +14,7 @@ namespace lockstep::assess {
 /// design allows. This one only removes things. A CancellationScope ends it with what it has.
 class Reduction {
  public:
-  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds);
+  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds, KnownRuns& shared);
 
   void shrink();
   const Scenario& scenario() const { return scenario_; }
@@ -42,7 +43,10 @@ class Reduction {
   Symptom symptom_;
   Scenario scenario_;
   std::shared_ptr<const TrialRun> best_;
-  std::vector<std::shared_ptr<const TrialRun>> runs_;  // of real programs
+  KnownRuns& shared_;
+  /// A run with attempts records more than its scenario alone would. If it were shared, a result
+  /// could depend on the order of the threads.
+  KnownRuns own_;
 };
 
 }  // namespace lockstep::assess

@@ -6,6 +6,7 @@
 
 #include "tests/cli/driver.hpp"
 #include "tests/programs/host_support.hpp"
+#include "tests/support/progress_lines.hpp"
 
 namespace lockstep {
 namespace {
@@ -40,13 +41,6 @@ std::string without_numbers(const std::string& printed) {
   static const std::regex number(
       R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|-[0-9a-f]{8}|[0-9][0-9.,]*)");
   return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), number, "#");
-}
-
-/// Only a slow machine prints these lines.
-std::string without_progress(const std::string& printed) {
-  static const std::regex line("^([0-9,]+ runs?, [0-9]+ bugs?, |shrinking and explaining).*\n",
-                               std::regex::ECMAScript | std::regex::multiline);
-  return std::regex_replace(printed, line, "");
 }
 
 class OneFile : public ScratchFolder {

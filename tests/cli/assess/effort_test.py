@@ -1,0 +1,188 @@
+#!/usr/bin/python3
+"""effort_test.py LOCKSTEP [TEST...]: a test answers early, and avoids work that shows nothing."""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+LOCKSTEP = sys.argv.pop(1)
+PYTHON = "/usr/bin/python3 -S "
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.app, self.cache = self.top / "app", self.top / "cache"
+        shutil.copytree(Path(__file__).parent / "workers", self.app)
+
+    def start(self, *arguments, **variables):
+        process = self.enterContext(subprocess.Popen(
+            [LOCKSTEP, *arguments], cwd=self.app, text=True, stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            env={"PATH": "/usr/bin:/bin", "LOCKSTEP_CACHE": self.cache, **variables}))
+        self.addCleanup(process.kill)
+        return process
+
+    def start_test(self, target, *options, **variables):
+        return self.start("test", target, "-j1", "--findings", "none", *options, **variables)
+
+
+class Answer(Case):
+    def test_a_bug_and_its_cause_come_before_the_search_ends(self):
+        test = self.start_test(PYTHON + "semaphore.py 2 5", "--json")
+        lines = (line for line in test.stderr if line.startswith("BUG"))
+        self.assertRegex(next(lines), "^BUG found: two clients")
+        cause = next(lines)
+        test.terminate()
+        result = json.load(test.stdout)
+        self.assertEqual(cause, f"BUG cause: {result['findings'][0]['cause']}\n")
+        self.assertIn("partitions", result["not_tested"])
+
+    def test_an_invariant_that_never_passes_is_not_announced(self):
+        (self.app / "lockstep.toml").write_text(f"""duration = "2s"
+            services.redis = "redis"
+            app = {{ command = "{PYTHON}semaphore.py 1 5", replicas = 2 }}
+            invariant = [{{ command = "false" }}]""")
+        report, messages = self.start_test(".", "--faults", "none").communicate()
+        self.assertRegex(report, "^UNKNOWN.*invariant")
+        self.assertNotIn("BUG", messages)
+
+    def test_progress_names_the_phase_during_the_first_run(self):
+        test = self.start_test(PYTHON + "-c 'sum(range(10**12))'")
+        self.assertEqual(test.stderr.readline(),
+                         "0 runs, 0 bugs, 0 risks, preparing and observing\n")
+
+
+class Work(Case):
+    def test_a_cause_that_is_not_shown_costs_no_run(self):
+        def report_and_runs(*options):
+            log = tempfile.mkdtemp(dir=self.top)
+            test = self.start_test(PYTHON + "semaphore.py 1 2", "--faults", "pause", "--clients",
+                                   "2", "--accept", "risks", *options, LOCKSTEP_SYSCALL_LOG=log)
+            return test.communicate()[0], len(os.listdir(log))
+        brief, full = report_and_runs(), report_and_runs("--junit", "junit.xml")
+        self.assertIn("1 risk accepted", brief[0])
+        self.assertEqual(brief[0], full[0])
+        self.assertLess(brief[1], full[1])
+
+    def servers_with_faults(self, key):
+        (self.app / "five.py").write_text(f"""if True:
+            import time
+            from tiny_redis import connect, say
+            servers = [connect(f"redis-{{n}}") for n in range(1, 6)]
+            while not time.sleep(0.6):
+                if servers[0]("SET", "job", 1, "NX", "PX", 900):
+                    say("holds")
+                    say("releases")
+                for letter, call in zip("abcde", servers):
+                    call("INCR", {key})""")
+        test = self.start_test(PYTHON + "five.py", "--service", "redis:5", "--clients", "2",
+                               "--faults", "client-crash", "--json")
+        return sorted(set(re.findall(r"sends INCR \S+ to redis-(\d)", test.communicate()[0])))
+
+    def test_a_broadcast_has_faults_before_it_after_a_minority_and_after_a_majority(self):
+        self.assertEqual(self.servers_with_faults("'total'"), list("134"))
+
+    def test_each_shard_has_faults(self):
+        self.assertEqual(self.servers_with_faults("letter"), list("12345"))
+
+    def test_only_two_of_several_identical_services_are_restarted(self):
+        def trials_at_a_hold(*names):
+            (self.app / "all.py").write_text(f"""if True:
+                import contextlib, time
+                from tiny_redis import connect, say
+                while not time.sleep(1):
+                    with contextlib.suppress(Exception):
+                        for name in {names}:
+                            connect(name)("INCR", "total")
+                    say("holds")
+                    say("releases")""")
+            (self.app / "lockstep.toml").write_text(
+                f'duration = "5s"\napp = {{ command = "{PYTHON}all.py", replicas = 1 }}\n'
+                + "".join(f'services.{name} = "redis"\n' for name in names))
+            test = self.start_test(".", "--faults", "state-loss", "--clients", "1", "--json")
+            return json.loads(test.communicate()[0])["coverage"]["made_trials"]
+        self.assertEqual(trials_at_a_hold("a1", "a2", "a3"), 4)
+        self.assertEqual(trials_at_a_hold("a", "b", "c"), 6)
+
+
+class Cache(Case):
+    def setUp(self):
+        super().setUp()
+        for n in range(30):
+            (self.app / f"part{n}.py").write_text(f"VALUE = 'old' # {n}\nBULK = '{'x' * 11000}'")
+        (self.app / "main.py").write_text("""if True:
+            import sys, time
+            compiled = []
+            sys.addaudithook(lambda event, _: event == "compile" and compiled.append(1))
+            parts = [__import__(f"part{n}") for n in range(30)]
+            print("compiled", len(compiled), parts[0].VALUE)
+            while True: time.sleep(0.02)""")
+        (self.app / "lockstep.toml").write_text(
+            'duration = "2s"\nsettle = "0s"\n'
+            f'app = {{ command = "{PYTHON}main.py", replicas = 1 }}')
+
+    def run_once(self, *options, target=".", **variables):
+        """Returns what the program printed, and the digest."""
+        out = self.top / "out"
+        run = self.start("run", target, "--json", "-o", out, *options, **variables)
+        printed = run.communicate()
+        return (re.findall("compiled.*", (out / "node.app-1.log").read_text())[0],
+                re.findall(r'"digest": ?"(\w+)"', printed[0])[0])
+
+    def entries(self):
+        return set(self.cache.glob("bytecode/*/*/files"))
+
+    def add_entry(self, name):
+        before = self.entries()
+        self.run_once("--set", f"env=NAME={name}", LOCKSTEP_MAX_CACHE_MB="1")
+        return self.entries() - before
+
+    def test_bytecode_is_compiled_once_and_the_state_of_the_cache_changes_no_run(self):
+        files = set(self.app.rglob("*"))
+        first = self.run_once()
+        self.assertEqual(first[0], "compiled 0 old")
+        self.assertEqual(self.run_once(), first)
+        self.assertEqual(len(self.entries()), 1)
+        (self.app / "part0.py").write_text("VALUE = 'new'")
+        edited = self.run_once()
+        self.assertEqual(edited[0], "compiled 0 new")
+        shutil.rmtree(self.cache)
+        self.assertEqual(self.run_once(), edited)
+        self.assertEqual(set(self.app.rglob("*")), files)
+
+    def test_a_saved_run_without_the_setting_gets_no_bytecode(self):
+        self.run_once()
+        saved = (self.top / "out").rename(self.top / "saved") / "scenario.toml"
+        saved.write_text(saved.read_text().replace("bytecode = true\n", ""))
+        self.assertEqual(self.run_once(target=saved)[0], "compiled 30 old")
+
+    def test_the_entry_that_was_unused_for_longest_is_dropped(self):
+        first, second = self.add_entry("a"), self.add_entry("b")
+        self.assertEqual(self.entries(), first | second)
+        self.add_entry("a")
+        third = self.add_entry("c")
+        self.assertEqual(self.entries(), first | third)
+
+    def test_the_entry_of_a_running_process_stays(self):
+        self.add_entry("a")
+        [used] = self.entries()
+        last_use = used.parent.stat().st_mtime_ns
+        other = self.start("run", ".", "--set", "env=NAME=a", "--duration", "10h")
+        while used.parent.stat().st_mtime_ns == last_use:
+            self.assertRaises(subprocess.TimeoutExpired, other.wait, 0.05)
+        self.run_once(LOCKSTEP_MAX_CACHE_MB="0")
+        self.assertIn(used, self.entries())
+        other.kill()
+        other.communicate()
+        self.run_once("--set", "env=NAME=b", LOCKSTEP_MAX_CACHE_MB="0")
+        self.assertNotIn(used, self.entries())
+
+
+if __name__ == "__main__":
+    unittest.main()
