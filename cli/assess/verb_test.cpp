@@ -12,6 +12,7 @@
 #include "cli/input/checkout.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
+#include "programs/copies/copy_store.hpp"
 
 namespace lockstep {
 namespace {
@@ -51,6 +52,19 @@ bool shows_every_cause(const TestRequest& request, const VerbContext& context) {
   const auto& environment = context.terminal.environment;
   return context.json || context.verbose || !request.output.empty() || !request.junit.empty() ||
          !request.exports.empty() || (environment && environment("GITHUB_ACTIONS") == "true");
+}
+
+/// These lines depend on the machine's speed, so they are no part of the report.
+void print_copies(std::ostream& out) {
+  for (const auto& [node, starts] : programs::CopyStore::instance().statistics()) {
+    if (starts.copies == 0) {
+      out << node << " always started afresh: " << starts.obstacle << "\n";
+      continue;
+    }
+    out << node << " started from a copy "
+        << (starts.copies == 1 ? "once" : std::to_string(starts.copies) + " times")
+        << (starts.obstacle.empty() ? "" : ", but " + starts.obstacle) << "\n";
+  }
 }
 
 /// Checks all targets and their output directories before the first test starts.
@@ -173,6 +187,7 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
                                      ? Checked<TestResults>(test_one(jobs->front(), context))
                                      : test_several(*jobs, context);
   if (!results) return complain(results.error());
+  if (context.verbose && !context.terminal.quiet) print_copies(context.terminal.err);
   const reports::CheckSuite suite = suite_of_all(results->reports);
   const auto exported = write_exports(*exports, suite);
   if (!exported) return complain(exported.error());

@@ -163,6 +163,8 @@ std::vector<Section> environment_sections() {
            {"LOCKSTEP_CACHE",
             "Cache directory. The default is `$XDG_CACHE_HOME/lockstep` or `~/.cache/lockstep`."},
            {"LOCKSTEP_MAX_CACHE_MB", "Size limit of the cache in MiB. The default is 10240."},
+           {"LOCKSTEP_MAX_COPIES_MB",
+            "Memory for copies of started programs in MiB. 0 disables them."},
            {"LOCKSTEP_SYSCALL_LOG", "Directory in which to log the system calls of real programs."},
            {"BROWSER", "The command that opens a browser."},
            {"COLUMNS",

@@ -77,8 +77,10 @@ RecordedCall& CallRecorder::add(const seccomp_notif& call, Replay replay) {
 bool CallRecorder::seeks_in_read_only_file(const seccomp_notif& call) const {
   if (call.data.nr != SYS_lseek) return false;
   return std::ranges::any_of(kernel_.threads(), [&](const auto& thread) {
-    return !thread->exited && thread->call.pid == call.pid &&
-           thread->borrow(static_cast<int>(call.data.args[0])).is_read_only();
+    if (thread->exited || thread->call.pid != call.pid) return false;
+    const Location file =
+        kernel_.files().paths().locate(thread->borrow(static_cast<int>(call.data.args[0])));
+    return file.base.is_read_only() && file.storage != Storage::shared;
   });
 }
 
@@ -153,7 +155,8 @@ void CallRecorder::begin_turn(const Thread& thread, const Reply& reply, Recorded
     return;
   }
   if (has_signal) call.replay = Replay::signaled;
-  if (reply.by_kernel && effect_of(thread.call.data) == CallEffect::repeatable) {
+  if (reply.by_kernel && thread.progress.file_use != FileUse::inspects &&
+      effect_of(thread.call.data) == CallEffect::repeatable) {
     call.replay = Replay::executed;
     call.inputs = recording_.arena.keep(inputs_of(thread.call));
   }

@@ -26,7 +26,7 @@ std::size_t memory_of_machine() {
 
 std::size_t memory_for_copies() {
   static const std::size_t usual = std::min(memory_of_machine() / 4, std::size_t{4} << 30);
-  const char* const given = std::getenv("LOCKSTEP_COPY_MEMORY");
+  const char* const given = std::getenv("LOCKSTEP_MAX_COPIES_MB");
   const std::string_view number = given == nullptr ? "" : given;
   std::uint32_t mebibytes = 0;
   const auto [end, error] = std::from_chars(number.begin(), number.end(), mebibytes);

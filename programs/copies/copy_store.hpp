@@ -52,6 +52,6 @@ class CopyStore {
   std::map<std::string, CopyStatistics> statistics_;
 };
 
-constexpr const char* copies_exceed_memory = "its copy does not fit into LOCKSTEP_COPY_MEMORY";
+constexpr const char* copies_exceed_memory = "its copy does not fit into LOCKSTEP_MAX_COPIES_MB";
 
 }  // namespace lockstep::programs

@@ -160,6 +160,7 @@ class RecordedStart final : public Start {
   void publish(std::string_view obstacle) {
     if (std::exchange(is_over_, true)) return;
     calls_.reset();
+    recording_->turns.emplace_back();  // A replay looks at the turn after the current one.
     if (!obstacle.empty() || recording_->checkpoints.empty())
       store_.note_obstacle(node_, std::string(obstacle.empty() ? "it starts quickly" : obstacle));
     if (!recording_->checkpoints.empty()) store_.add(recording_);

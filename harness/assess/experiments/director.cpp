@@ -219,7 +219,7 @@ Outcome run_model(const Scenario& scenario, const Bounds& bounds, bool needs_rec
 
 }  // namespace
 
-TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
+TrialRun run_trial(const Trial& trial, const Bounds& bounds) {
   TrialRun made{.outcome = {}, .was_made = std::vector<bool>(trial.attempts.size())};
   if (find_backend(trial.scenario.lock)->guests == nullptr) {
     made.outcome = run_model(trial.scenario, bounds, trial.is_probe || trial.saved);
@@ -229,8 +229,7 @@ TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
   const bool has_director = trial.is_probe || !trial.attempts.empty();
   const RunOptions options{.event_limit = bounds.events,
                            .director = has_director ? &director : nullptr};
-  made.outcome =
-      is_checked ? watched_run(trial.scenario, options, bounds) : run(trial.scenario, options);
+  made.outcome = run(trial.scenario, options);
   made.could_fail = preconditions_met(trial, made);
   return made;
 }

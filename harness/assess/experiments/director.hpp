@@ -7,8 +7,7 @@
 
 namespace lockstep::assess {
 
-/// With `is_checked`, real programs run twice, to see whether they are deterministic.
-TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked = false);
+TrialRun run_trial(const Trial& trial, const Bounds& bounds);
 
 /// Runs a scenario with a trace.
 Outcome run_traced(const Scenario& scenario, const Bounds& bounds);

@@ -4,9 +4,11 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -109,6 +111,37 @@ class Work(Case):
             return json.loads(test.communicate()[0])["coverage"]["made_trials"]
         self.assertEqual(trials_at_a_hold("a1", "a2", "a3"), 4)
         self.assertEqual(trials_at_a_hold("a", "b", "c"), 6)
+
+
+@unittest.skipUnless(os.uname().machine == "x86_64", "copies need an x86-64 CPU")
+class Copies(Case):
+    def start_slow_worker(self, *options, permits=1, **variables):
+        (self.app / "slow.py").write_text("sum(range(15_000_000))\nimport semaphore")
+        return self.start_test(f"{PYTHON}{self.app}/slow.py {permits} 2", "--clients", "2",
+                               *options, **variables)
+
+    def test_they_do_not_change_the_report(self):
+        (copied, said), (fresh, why) = (
+            self.start_slow_worker("--faults", "state-loss", "-v",
+                                   LOCKSTEP_MAX_COPIES_MB=limit).communicate()
+            for limit in ("500", "1"))
+        self.assertRegex(said, r"client-2 started from a copy \d+ times")
+        self.assertIn("client-2 always started afresh: its copy does not fit", why)
+        self.assertRegex(copied, "^RISK")
+        self.assertEqual(copied.splitlines()[:-1], fresh.splitlines()[:-1])
+
+    def test_no_process_is_left_after_a_signal(self):
+        def has_processes():
+            return subprocess.run(f"grep -qs '{self.app}/[s]low' /proc/[0-9]*/cmdline",
+                                  shell=True).returncode == 0
+        for number in signal.SIGINT, signal.SIGKILL:
+            test = self.start_slow_worker(permits=2)
+            next(line for line in test.stderr if line.startswith("BUG cause"))
+            self.assertTrue(has_processes())
+            test.send_signal(number)
+            test.communicate()
+            while has_processes():
+                time.sleep(0.05)
 
 
 class Cache(Case):

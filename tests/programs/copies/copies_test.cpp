@@ -143,10 +143,10 @@ TEST_F(CopiedProgram, StartsAfreshAndSaysWhyAfterACallThatCannotBeRepeated) {
 }
 
 TEST_F(CopiedProgram, StartsAfreshIfItExceedsTheMemoryLimit) {
-  ::setenv("LOCKSTEP_COPY_MEMORY", "20", 1);
+  ::setenv("LOCKSTEP_MAX_COPIES_MB", "20", 1);
   const ReplicaRun copied =
       python_replicas("big = b'x' * (30 << 20)", "print(len(big))").record_and_compare();
-  ::unsetenv("LOCKSTEP_COPY_MEMORY");
+  ::unsetenv("LOCKSTEP_MAX_COPIES_MB");
   EXPECT_EQ(copied.copies, 0u);
   EXPECT_EQ(Replicas::obstacle(), copies_exceed_memory);
 }
