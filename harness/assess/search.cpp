@@ -180,7 +180,7 @@ class Round {
       if (options_.on_progress)
         options_.on_progress(progress_, trial.is_silent ? std::nullopt : result.symptom);
     }
-    std::unique_lock lock(mutex_);
+    const std::lock_guard lock(mutex_);
     lane.is_finished = true;
     for (; added_ < limit_ && lanes_[added_].is_finished; ++added_) add(lanes_[added_]);
   }
