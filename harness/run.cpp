@@ -64,11 +64,7 @@ class Run {
     } catch (...) {
       outcome_.failure = "the code threw an exception that is not a std::exception";
     }
-    if (attempt_.must_start_over) {
-      world_.set_observer(nullptr);
-      return {};
-    }
-    if (guests_ && freeze() != nullptr) guests_->freeze(*freeze());
+    if (guests_ && freeze() != nullptr && !attempt_.must_start_over) guests_->freeze(*freeze());
     close();
     return std::move(outcome_);
   }

@@ -21,13 +21,13 @@ std::uint64_t version_of_file(const std::string& path) {
 
 }  // namespace
 
-std::size_t Recording::best_checkpoint(WorldTime differs_from) const {
+std::optional<std::size_t> Recording::best_checkpoint(WorldTime differs_from) const {
   constexpr int credit = 3;  // The first runs may all have early faults.
-  for (std::size_t i = checkpoints.size() - 1; i > 0; --i) {
+  for (std::size_t i = checkpoints.size(); i-- > 0;) {
     const bool pays = Duration(checkpoints[i].balance.load()) + credit * gain_of(i) >= 0s;
-    if (pays && checkpoints[i].at < differs_from) return i;
+    if (pays && (i == 0 || checkpoints[i].at < differs_from)) return i;
   }
-  return 0;
+  return std::nullopt;
 }
 
 Duration Recording::gain_of(std::size_t checkpoint) const {

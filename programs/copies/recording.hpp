@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory_resource>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -61,8 +62,8 @@ struct Recording {
   std::deque<NodeCheckpoint> checkpoints;
 
   /// The last checkpoint that is worth trying in a run that differs from that time on. Other nodes
-  /// have usually had no effect before the first one, so it is always worth it.
-  std::size_t best_checkpoint(WorldTime differs_from) const;
+  /// have usually had no effect before the first one, so that time does not apply to it.
+  std::optional<std::size_t> best_checkpoint(WorldTime differs_from) const;
   /// The CPU time that a checkpoint saves, compared with the one before it.
   Duration gain_of(std::size_t checkpoint) const;
 

@@ -88,8 +88,10 @@ std::unique_ptr<Start> choose_start(Env& env, Run& run, const Machine& machine,
   }
   const std::string key = key_of_start(env, run, program, exec_args);
   if (std::shared_ptr<const Recording> recording = store.find(key)) {
-    const std::size_t checkpoint = recording->best_checkpoint(run.attempt->differs_from);
-    return make_copied_start(std::move(recording), checkpoint);
+    const auto checkpoint = recording->best_checkpoint(run.attempt->differs_from);
+    if (checkpoint) return make_copied_start(std::move(recording), *checkpoint);
+    store.note_obstacle(env.name(), "its start differs between runs");
+    return std::make_unique<Start>();
   }
   // Only a test previews calls, and it makes many runs with one seed. The tools that read stacks
   // do not expect the filter of a recording.

@@ -49,7 +49,7 @@ class Start {
   virtual void write(const Thread& thread, std::uint64_t to, const void* from, std::size_t size);
 
   virtual void on_host_file(const std::string& /*path*/) {}
-  /// The program connects to another node, or another node connects to it.
+  /// The program connects or sends to another node, or another node connects to it.
   virtual void on_contact() {}
   /// What follows cannot be replayed, or is no longer part of the start if there is no reason.
   virtual void finish(std::string_view /*reason*/) {}

@@ -376,6 +376,7 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
   for (const Host& host : kernel_.shared_run().hosts()) {
     const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
     if (!is_meant) continue;
+    if (host.node != kernel_.env().id()) kernel_.start().on_contact();
     report_message(host.node);
     if (const auto& listener = kernel_.shared_run().on_datagram)
       listener(kernel_.env().id(), host.node);
