@@ -54,13 +54,16 @@ std::shared_ptr<const Recording> CopyStore::find(const std::string& key) {
   return nullptr;
 }
 
-bool CopyStore::should_record(const std::string& key, bool will_recur) {
+bool CopyStore::should_record(const std::string& key, const std::string& node, bool is_in_test) {
   constexpr std::size_t most_keys = 2000;  // Each seed of a sweep has its own.
   constexpr int most_recordings = 3;       // Recordings that keep displacing each other only cost.
   if (memory_for_copies() == 0) return false;
   const std::lock_guard lock(mutex_);
   if (history_.size() > most_keys) history_.clear();
   History& history = history_[key];
+  // Most runs of a test have one of its first two seeds. Those of a cluster each have a new one.
+  const bool will_recur =
+      keeps_every_checkpoint || (is_in_test && history.starts == 0 && ++seeds_in_tests_[node] <= 2);
   if ((++history.starts < 2 && !will_recur) || history.is_claimed) return false;
   history.is_claimed = true;
   return ++history.recordings <= most_recordings;

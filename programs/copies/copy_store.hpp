@@ -26,8 +26,8 @@ class CopyStore {
 
   /// Null if there is no recording of that start, or if a file that it has read has changed.
   std::shared_ptr<const Recording> find(const std::string& key);
-  /// A start is recorded once: when it occurs for the second time, or is expected to recur.
-  bool should_record(const std::string& key, bool will_recur);
+  /// A start is recorded once: when it occurs for the second time, or is likely to recur.
+  bool should_record(const std::string& key, const std::string& node, bool is_in_test);
   /// Lets another run record the start.
   void cancel_recording(const std::string& key);
   void add(std::shared_ptr<const Recording> recording);
@@ -50,6 +50,7 @@ class CopyStore {
   std::list<std::shared_ptr<const Recording>> recordings_;  // The first is dropped first.
   std::map<std::string, History> history_;                  // by key
   std::map<std::string, CopyStatistics> statistics_;
+  std::map<std::string, int> seeds_in_tests_;  // by node
 };
 
 constexpr const char* copies_exceed_memory = "its copy does not fit into LOCKSTEP_MAX_COPIES_MB";

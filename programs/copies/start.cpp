@@ -93,9 +93,9 @@ std::unique_ptr<Start> choose_start(Env& env, Run& run, const Machine& machine,
     store.note_obstacle(env.name(), "its start differs between runs");
     return std::make_unique<Start>();
   }
-  // Only a test previews calls, and it makes many runs with one seed. The tools that read stacks
+  // Only a test previews calls. The tools that read stacks
   // do not expect the filter of a recording.
-  if (run.before_request || !store.should_record(key, run.previews_calls))
+  if (run.before_request || !store.should_record(key, env.name(), run.previews_calls))
     return std::make_unique<Start>();
   return make_recorded_start(key, env.name());
 }
