@@ -10,8 +10,8 @@
 #include <sstream>
 #include <vector>
 
-#include "formats/protocols/values.hpp"
 #include "programs/cache_directory.hpp"
+#include "programs/limit_variable.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -20,8 +20,7 @@ namespace fs = std::filesystem;
 
 std::uint64_t cache_limit_mib() {
   constexpr std::uint64_t usual = 10 << 10;
-  const char* const setting = std::getenv("LOCKSTEP_MAX_CACHE_MB");
-  return protocols::parse_number<std::uint64_t>(setting != nullptr ? setting : "").value_or(usual);
+  return limit_from_variable("LOCKSTEP_MAX_CACHE_MB").value_or(usual);
 }
 
 Descriptor open_for_locking(const fs::path& directory) {

@@ -3,12 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
-#include <cstdlib>
 #include <fstream>
-#include <string_view>
 
 #include "programs/copies/recording.hpp"
+#include "programs/limit_variable.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -26,11 +24,8 @@ std::size_t memory_of_machine() {
 
 std::size_t memory_for_copies() {
   static const std::size_t usual = std::min(memory_of_machine() / 4, std::size_t{4} << 30);
-  const char* const given = std::getenv("LOCKSTEP_MAX_COPIES_MB");
-  const std::string_view number = given == nullptr ? "" : given;
-  std::uint32_t mebibytes = 0;
-  const auto [end, error] = std::from_chars(number.begin(), number.end(), mebibytes);
-  return error == std::errc() && end == number.end() ? std::size_t{mebibytes} << 20 : usual;
+  const auto mebibytes = limit_from_variable("LOCKSTEP_MAX_COPIES_MB");
+  return mebibytes ? std::min<std::size_t>(*mebibytes, SIZE_MAX >> 20) << 20 : usual;
 }
 
 }  // namespace
