@@ -209,8 +209,9 @@ while True:
 TEST_F(DeeperClusterFaults, ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
   const std::string app = cluster("");
   const auto result_with = [&](const std::string& threads) {
-    const std::string text = said_by(
-        {"test", app, "--faults", "crash", "--runs", "20", "-j", threads, "--findings", "none"});
+    const std::string text = lockstep_with({"test", app, "--faults", "crash", "--runs", "20", "-j",
+                                            threads, "--findings", "none", "-v"})
+                                 .out;
     return text.substr(0, text.rfind(" runs"));
   };
   const std::string result = result_with("1");
