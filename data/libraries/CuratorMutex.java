@@ -1,6 +1,5 @@
 // Library: Curator's InterProcessMutex
-// Install: debian libcurator-recipes-java default-jdk-headless
-// Jars:    curator-recipes curator-framework curator-client zookeeper zookeeper-jute netty-all guava failureaccess slf4j-api slf4j-nop
+// Install: maven org.apache.curator:curator-recipes:5.9.0 org.slf4j:slf4j-nop:2.0.20
 // Service: zookeeper
 // Source:  https://github.com/apache/curator
 // Claims:  session
@@ -25,9 +24,7 @@ class CuratorMutex {
       lock.acquire();
       lost = false;
       try {
-        Worker.change(() -> {
-          if (lost) throw new IllegalStateException("the connection was lost");
-        });
+        Worker.change(() -> !lost, null);
       } finally {
         lock.release();
       }

@@ -22,7 +22,10 @@ class DbScheduler {
           last_failure timestamptz, consecutive_failures int, last_heartbeat timestamptz,
           version bigint NOT NULL, priority smallint, PRIMARY KEY (task_name, task_instance))""");
     var task = Tasks.recurring("job", FixedDelay.ofMillis(300))
-        .execute((instance, context) -> Worker.changeOrThrow());
+        .execute((instance, context) -> {
+          var heartbeats = context.getCurrentlyExecuting().getHeartbeatState();
+          Worker.unchecked(() -> Worker.change(() -> heartbeats.getFractionDead() < 1, null));
+        });
     Scheduler.create(database)
         .startTasks(task)
         .pollingInterval(Duration.ofSeconds(1))

@@ -3,6 +3,7 @@
 // Service: postgres
 // Source:  https://github.com/quartz-scheduler/quartz
 // Claims:  session
+// Report:  quartz
 import java.io.StringReader;
 import java.util.Properties;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -34,7 +35,7 @@ class QuartzCluster {
   @DisallowConcurrentExecution
   public static class Increment implements Job {
     public void execute(JobExecutionContext context) {
-      Worker.changeOrThrow();
+      Worker.unchecked(Worker::change);
     }
   }
 

@@ -1,5 +1,5 @@
 // Library: ShedLock on JDBC
-// Install: maven net.javacrumbs.shedlock:shedlock-provider-jdbc-template:7.10.1 com.zaxxer:HikariCP:7.1.0 org.postgresql:postgresql:42.7.15 org.slf4j:slf4j-nop:2.0.20
+// Install: maven net.javacrumbs.shedlock:shedlock-provider-jdbc-template:7.12.0 com.zaxxer:HikariCP:7.1.0 org.postgresql:postgresql:42.7.15 org.slf4j:slf4j-nop:2.0.20
 // Service: postgres
 // Source:  https://github.com/lukas-krecan/ShedLock
 // Claims:  lease
@@ -24,7 +24,7 @@ class ShedLockJdbc {
             .withJdbcTemplate(new JdbcTemplate(database))
             .usingDbTime()
             .build()));
-    Runnable task = Worker::changeOrThrow;
+    Runnable task = () -> Worker.unchecked(Worker::change);
     Worker.repeat(arguments, () -> executor.executeWithLock(
         task, new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(10), Duration.ZERO)));
   }

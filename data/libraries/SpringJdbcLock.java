@@ -22,6 +22,6 @@ class SpringJdbcLock {
     repository.afterPropertiesSet();
     repository.afterSingletonsInstantiated();
     var registry = new JdbcLockRegistry(repository, Duration.ofSeconds(10));
-    Worker.repeat(arguments, () -> registry.executeLocked("job", () -> Worker.change(() -> {})));
+    Worker.repeat(arguments, () -> registry.executeLocked("job", () -> Worker.change()));
   }
 }

@@ -12,6 +12,6 @@ class SpringRedisLock {
     var connections = new LettuceConnectionFactory("redis", 6379);
     connections.start();
     var registry = new RedisLockRegistry(connections, "locks", Duration.ofSeconds(10));
-    Worker.repeat(arguments, () -> registry.executeLocked("job", () -> Worker.change(() -> {})));
+    Worker.repeat(arguments, () -> registry.executeLocked("job", () -> Worker.change()));
   }
 }

@@ -2,6 +2,7 @@ import java.net.HttpURLConnection;
 import java.net.URL;
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /** What the Java programs here have in common: the work that each does under its lock. */
@@ -28,25 +29,37 @@ class Worker {
     return new String(connection.getInputStream().readAllBytes());
   }
 
+  /** Runs the work for a library that cannot check its lock. */
+  static void change() throws Exception {
+    change(() -> true, null);
+  }
+
   /**
-   * Adds one to a number that everybody changes, and takes its time for it. The check throws where
-   * the library knows by then that the lock is lost.
+   * Slowly increments a shared counter.
+   *
+   * @param isHeld the library's check of the lock, which runs before the write
+   * @param token the library's fencing token, or null
    */
-  static void change(Once check) throws Exception {
-    say("holds");
-    long count = Long.parseLong(ask("GET", null));
-    Thread.sleep(work);
-    check.run();
-    ask("PUT", Long.toString(count + 1));
+  static void change(BooleanSupplier isHeld, Long token) throws Exception {
+    var fence = token == null ? "" : ", \"token\": " + token;
+    System.out.println("{\"holds\": \"job\"" + fence + "}");
+    try {
+      long count = Long.parseLong(ask("GET", null));
+      Thread.sleep(work);
+      if (!isHeld.getAsBoolean()) throw new IllegalStateException("the lock is no longer held");
+      ask("PUT", Long.toString(count + 1));
+    } catch (Exception error) {
+      say("lost");  // before the caller releases the lock
+      throw error;
+    }
     say("releases");
   }
 
-  /** Runs the work for a library that calls the program, such as a scheduler. */
-  static void changeOrThrow() {
+  /** Runs work in a callback that cannot throw checked exceptions, such as a scheduler's task. */
+  static void unchecked(Once once) {
     try {
-      change(() -> {});
+      once.run();
     } catch (Exception error) {
-      say("lost");  // The library frees the lock when the work throws.
       throw new IllegalStateException(error);
     }
   }

@@ -1,5 +1,5 @@
 // Library: bsm/redislock
-// Install: go github.com/bsm/redislock@v0.10.0 github.com/redis/go-redis/v9@v9.24.0
+// Install: go github.com/bsm/redislock@v0.10.0 github.com/redis/go-redis/v9@v9.24.1
 // Service: redis
 // Source:  https://github.com/bsm/redislock
 // Claims:  lease
@@ -24,6 +24,10 @@ func main() {
 		} else if err != nil {
 			return err
 		}
-		return errors.Join(change(), lock.Release(ctx))
+		isHeld := func() (bool, error) {
+			remaining, err := lock.TTL(ctx)
+			return remaining > 0, err
+		}
+		return errors.Join(change(isHeld), lock.Release(ctx))
 	})
 }

@@ -3,6 +3,8 @@
 // Service: kubernetes
 // Source:  https://github.com/kubernetes/client-go/tree/v0.37.2/tools/leaderelection
 // Claims:  renewed lease
+// Report:  client-go
+// Outdated: 0.38 needs Go 1.27
 package main
 
 import (
@@ -28,9 +30,7 @@ func main() {
 		result := make(chan error, 1)
 		lead := func(leading context.Context) {
 			defer resign()
-			stop := context.AfterFunc(leading, func() { lost(leading.Err()) })
-			defer stop()
-			result <- change(leading.Err)
+			result <- changeUntilDone(leading)
 		}
 		leaderelection.RunOrDie(election, leaderelection.LeaderElectionConfig{
 			Lock: &resourcelock.LeaseLock{

@@ -4,6 +4,7 @@
 # Service: consul
 # Source:  https://github.com/hashicorp/consul/blob/v1.7.3/command/lock/lock.go
 # Claims:  session
+# Outdated: conda-forge's version
 here=$(dirname "$0")
 while true; do
   echo '{"wants": "job"}'

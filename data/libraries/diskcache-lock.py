@@ -1,5 +1,5 @@
 # Library: diskcache
-# Install: debian python3-diskcache
+# Install: pypi diskcache==5.6.4
 # Service: none
 # Source:  https://github.com/grantjenks/python-diskcache
 # Claims:  nothing

@@ -1,7 +1,7 @@
 // Library: etcd's concurrency package
-// Install: go go.etcd.io/etcd/client/v3@v3.7.4
+// Install: go go.etcd.io/etcd/client/v3@v3.7.5
 // Service: etcd
-// Source:  https://github.com/etcd-io/etcd/tree/v3.7.4/client/v3/concurrency
+// Source:  https://github.com/etcd-io/etcd/tree/v3.7.5/client/v3/concurrency
 // Claims:  session
 package main
 
@@ -26,14 +26,12 @@ func main() {
 		if err := mutex.Lock(ctx); err != nil {
 			return err
 		}
-		check := func() error {
-			select {
-			case <-session.Done():
-				return concurrency.ErrSessionExpired
-			default:
-				return nil
-			}
-		}
-		return errors.Join(change(check), mutex.Unlock(ctx))
+		held, cancel := context.WithCancel(ctx)
+		defer cancel()
+		go func() {
+			<-session.Done()
+			cancel()
+		}()
+		return errors.Join(changeUntilDone(held, mutex.Header().Revision), mutex.Unlock(ctx))
 	})
 }

@@ -1,5 +1,5 @@
 # Library: etcd3gw
-# Install: debian python3-etcd3gw
+# Install: pypi etcd3gw==2.8.0
 # Service: etcd
 # Source:  https://opendev.org/openstack/etcd3gw
 # Claims:  lease
@@ -16,8 +16,10 @@ def once() -> None:
     lock = client.lock("job", ttl=10)
     while not lock.acquire():
         time.sleep(0.5)
-    change()
-    lock.release()
+    try:
+        change(lock.is_acquired)
+    finally:
+        lock.release()
 
 
 repeat(once)

@@ -4,6 +4,7 @@
 # Service: etcd
 # Source:  https://github.com/etcd-io/etcd/tree/v3.4.23/clientv3/concurrency
 # Claims:  renewed lease
+# Outdated: Debian 12's version
 export ETCDCTL_API=3
 while true; do
   echo '{"wants": "job"}'

@@ -1,5 +1,5 @@
 # Library: fasteners
-# Install: debian python3-fasteners
+# Install: pypi fasteners==0.20
 # Service: none
 # Source:  https://github.com/harlowja/fasteners
 # Claims:  process

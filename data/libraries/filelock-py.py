@@ -1,5 +1,5 @@
 # Library: filelock
-# Install: debian python3-filelock
+# Install: pypi filelock==4.7.0
 # Service: none
 # Source:  https://github.com/tox-dev/filelock
 # Claims:  process

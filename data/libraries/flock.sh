@@ -4,6 +4,7 @@
 # Service: none
 # Source:  https://github.com/util-linux/util-linux/blob/master/sys-utils/flock.c
 # Claims:  process
+# Outdated: Debian 12's version
 while true; do
   echo '{"wants": "job"}'
   flock /dev/shm/shared/job /usr/bin/python3 "$(dirname "$0")/once.py" "$@" ||

@@ -1,16 +1,17 @@
 # Library: flufl.lock
-# Install: debian python3-flufl.lock
+# Install: pypi flufl.lock==10.0.0
 # Service: none
 # Source:  https://gitlab.com/warsaw/flufl.lock
 # Claims:  lease
+# Report:  flufl-lock
 from flufl.lock import Lock
 
 from worker import change, repeat
 
 
 def once() -> None:
-    with Lock("/dev/shm/shared/job.lock", lifetime=10):
-        change()
+    with Lock("/dev/shm/shared/job.lock", lifetime=10) as lock:
+        change(lambda: lock.is_locked)
 
 
 repeat(once)

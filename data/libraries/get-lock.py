@@ -1,5 +1,5 @@
 # Library: MariaDB's GET_LOCK with PyMySQL
-# Install: debian python3-pymysql
+# Install: pypi PyMySQL==1.2.4
 # Service: mariadb
 # Source:  https://mariadb.com/kb/en/get_lock/
 # Claims:  connection
@@ -10,11 +10,15 @@ from worker import change, repeat
 
 def once() -> None:
     connection = pymysql.connect(host="mariadb", user="worker", autocommit=True)
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT GET_LOCK('job', 600)")
-        change()
-        cursor.execute("SELECT RELEASE_LOCK('job')")
-    connection.close()
+    with connection, connection.cursor() as cursor:
+
+        def is_true(query: str) -> bool:
+            cursor.execute(query)
+            return bool(cursor.fetchone() == (1,))
+
+        if is_true("SELECT GET_LOCK('job', 600)"):
+            change(lambda: is_true("SELECT IS_USED_LOCK('job') = CONNECTION_ID()"))
+            cursor.execute("SELECT RELEASE_LOCK('job')")
 
 
 repeat(once)

@@ -1,5 +1,5 @@
 # Library: kazoo
-# Install: debian python3-kazoo
+# Install: pypi kazoo==2.11.0
 # Service: zookeeper
 # Source:  https://github.com/python-zk/kazoo
 # Claims:  session
@@ -17,15 +17,10 @@ def listen(state: str) -> None:
         lost(state)
 
 
-def check() -> None:
-    if lost_states:
-        raise RuntimeError(lost_states[0])
-
-
 def once() -> None:
     with client.Lock("/job"):
         lost_states.clear()
-        change(check)
+        change(lambda: not lost_states)
 
 
 client.add_listener(listen)

@@ -4,6 +4,7 @@
 // Service: redis
 // Source:  https://github.com/laravel/framework/tree/v8.83.26/src/Illuminate/Cache
 // Claims:  lease
+// Outdated: Debian 12's version
 require 'Illuminate/Redis/autoload.php';
 require 'Illuminate/Cache/autoload.php';
 require 'worker.php';

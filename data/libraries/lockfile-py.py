@@ -1,5 +1,5 @@
 # Library: lockfile
-# Install: debian python3-lockfile
+# Install: pypi lockfile==0.12.2
 # Service: none
 # Source:  https://github.com/openstack-archive/pylockfile
 # Claims:  nothing
@@ -9,8 +9,8 @@ from worker import change, repeat
 
 
 def once() -> None:
-    with LockFile("/dev/shm/shared/job"):
-        change()
+    with LockFile("/dev/shm/shared/job") as lock:
+        change(lock.i_am_locking)
 
 
 repeat(once)

@@ -4,6 +4,7 @@
 // Service: redis
 // Source:  https://github.com/php-lock/lock/tree/v2.2.1
 // Claims:  lease
+// Outdated: Debian 12's version
 require 'Malkusch/Lock/autoload.php';
 require 'worker.php';
 

@@ -13,7 +13,7 @@ lock = Redlock(key="job", masters={Redis("redis")}, auto_release_time=10)
 
 def once() -> None:
     with lock:
-        change()
+        change(lock.locked)
 
 
 repeat(once)

@@ -3,14 +3,22 @@
 // Service: none
 // Source:  https://github.com/moxystudio/node-proper-lockfile
 // Claims:  renewed lease
+// Report:  proper-lockfile
 import lockfile from "proper-lockfile";
-import { change, lost, repeat } from "./worker.mjs";
+import { changeUnlessAborted, repeat } from "./worker.mjs";
 
 const retries = { forever: true, minTimeout: 100, maxTimeout: 500 };
-const options = { realpath: false, retries, onCompromised: lost };
 
 await repeat(async () => {
-  const release = await lockfile.lock("/dev/shm/shared/job", options);
-  await change();
-  await release();
+  const compromised = new AbortController();
+  const release = await lockfile.lock("/dev/shm/shared/job", {
+    realpath: false,
+    retries,
+    onCompromised: (/** @type {Error} */ error) => compromised.abort(error),
+  });
+  try {
+    await changeUnlessAborted(compromised.signal);
+  } finally {
+    await release();
+  }
 });

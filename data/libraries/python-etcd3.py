@@ -1,9 +1,11 @@
 # Library: python-etcd3
-# Install: debian python3-etcd3
+# Install: pypi etcd3==0.12.0 protobuf==3.20.3
 # Service: etcd
 # Source:  https://github.com/kragniz/python-etcd3
 # Claims:  lease
 # Known:   https://github.com/kragniz/python-etcd3/issues/2149
+#
+# Its generated code does not load with protobuf 4 or later.
 import etcd3
 
 from worker import change, repeat
@@ -12,8 +14,8 @@ client = etcd3.client("etcd")
 
 
 def once() -> None:
-    with client.lock("job"):
-        change()
+    with client.lock("job", ttl=10) as lock:
+        change(lock.is_acquired)
 
 
 repeat(once)

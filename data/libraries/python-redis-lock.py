@@ -3,6 +3,7 @@
 # Service: redis
 # Source:  https://github.com/ionelmc/python-redis-lock
 # Claims:  renewed lease
+# Report:  python-redis-lock
 import redis_lock
 from redis import Redis
 
@@ -13,8 +14,8 @@ client = Redis("redis", socket_timeout=15)
 
 
 def once() -> None:
-    with redis_lock.Lock(client, "job", expire=10, auto_renewal=True):
-        change()
+    with redis_lock.Lock(client, "job", expire=10, auto_renewal=True) as lock:
+        change(lambda: lock.get_owner_id() == lock.id)
 
 
 repeat(once)

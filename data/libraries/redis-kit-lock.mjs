@@ -18,9 +18,7 @@ await repeat(async () => {
   if (!lock) return;
   lock.startAutoExtension(5000);
   try {
-    await change(() => {
-      if (!lock.isValid) throw new Error("isValid is false");
-    });
+    await change(() => lock.isValid);
   } finally {
     await lock.release();
   }

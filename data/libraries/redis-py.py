@@ -1,5 +1,5 @@
 # Library: redis-py
-# Install: debian python3-redis
+# Install: pypi redis==8.2.1
 # Service: redis
 # Source:  https://github.com/redis/redis-py
 # Claims:  lease
@@ -11,8 +11,8 @@ client = redis.Redis("redis")
 
 
 def once() -> None:
-    with client.lock("job", timeout=10):
-        change()
+    with client.lock("job", timeout=10) as lock:
+        change(lock.owned)
 
 
 repeat(once)

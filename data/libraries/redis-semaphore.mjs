@@ -13,9 +13,7 @@ await repeat(async () => {
   const mutex = new Mutex(redis, "job", { acquireTimeout: Infinity, onLockLost: lost });
   await mutex.acquire();
   try {
-    await change(() => {
-      if (!mutex.isAcquired) throw new Error("isAcquired is false");
-    });
+    await change(() => mutex.isAcquired);
   } finally {
     await mutex.release();
   }

@@ -4,17 +4,12 @@
 // Servers: 5
 // Source:  https://github.com/sesamecare/redlock
 // Claims:  renewed lease
+// Report:  sesamecare-redlock
 import { Redlock } from "@sesamecare-oss/redlock";
 import Redis from "ioredis";
-import { change, redisUrls, repeat } from "./worker.mjs";
+import { changeUnlessAborted, redisUrls, repeat } from "./worker.mjs";
 
 const servers = redisUrls.map((url) => new Redis(url));
 const redlock = new Redlock(servers, { retryCount: -1 });
 
-await repeat(() =>
-  redlock.using(["job"], 10000, (signal) =>
-    change(() => {
-      if (signal.aborted) throw signal.error;
-    }),
-  ),
-);
+await repeat(() => redlock.using(["job"], 10000, changeUnlessAborted));

@@ -6,7 +6,7 @@
 // Claims:  renewed lease
 import Redis from "ioredis";
 import { createRedlock, IoredisAdapter } from "redlock-universal";
-import { change, redisUrls, repeat } from "./worker.mjs";
+import { changeUnlessAborted, redisUrls, repeat } from "./worker.mjs";
 
 const lock = createRedlock({
   adapters: redisUrls.map((url) => new IoredisAdapter(new Redis(url))),
@@ -15,10 +15,4 @@ const lock = createRedlock({
   retryAttempts: Number.MAX_SAFE_INTEGER,
 });
 
-await repeat(() =>
-  lock.using((signal) =>
-    change(() => {
-      if (signal.aborted) throw new Error("the signal is aborted");
-    }),
-  ),
-);
+await repeat(() => lock.using(changeUnlessAborted));

@@ -5,17 +5,12 @@
 // Source:  https://github.com/mike-marcacci/node-redlock/tree/v5.0.0-beta.2
 // Claims:  renewed lease
 // Known:   https://github.com/mike-marcacci/node-redlock/issues/283 https://github.com/mike-marcacci/node-redlock/issues/313
+// Report:  redlock
 import Redis from "ioredis";
 import Redlock from "redlock5";
-import { change, redisUrls, repeat } from "./worker.mjs";
+import { changeUnlessAborted, redisUrls, repeat } from "./worker.mjs";
 
 const servers = redisUrls.map((url) => new Redis(url));
 const redlock = new Redlock(servers, { retryCount: -1 });
 
-await repeat(() =>
-  redlock.using(["job"], 10000, (signal) =>
-    change(() => {
-      if (signal.aborted) throw signal.error;
-    }),
-  ),
-);
+await repeat(() => redlock.using(["job"], 10000, changeUnlessAborted));

@@ -1,5 +1,5 @@
 // Library: redsync
-// Install: go github.com/go-redsync/redsync/v4@v4.18.1 github.com/redis/go-redis/v9@v9.24.0
+// Install: go github.com/go-redsync/redsync/v4@v4.18.1 github.com/redis/go-redis/v9@v9.24.1
 // Service: redis
 // Source:  https://github.com/go-redsync/redsync
 // Claims:  lease
@@ -7,6 +7,7 @@ package main
 
 import (
 	"errors"
+	"time"
 
 	"github.com/go-redsync/redsync/v4"
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
@@ -20,7 +21,7 @@ func main() {
 		if err := mutex.Lock(); err != nil {
 			return err
 		}
-		failure := change()
+		failure := change(func() (bool, error) { return time.Now().Before(mutex.Until()), nil })
 		_, err := mutex.Unlock()
 		return errors.Join(failure, err)
 	})

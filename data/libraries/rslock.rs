@@ -12,7 +12,7 @@ async fn main() {
     let manager = rslock::LockManager::new(worker::redis_urls());
     worker::repeat(async || {
         let guard = manager.acquire("job", worker::LEASE).await?;
-        let outcome = worker::change();
+        let outcome = worker::change(async || Ok(!manager.is_freed(&guard.lock).await?)).await;
         guard.release().await;
         outcome
     })

@@ -14,6 +14,6 @@ await client.connect();
 await repeat(async () => {
   // By default it looks every 10 s whether a lock has expired: too seldom to show much.
   const release = await lock(client, "job", { timeout: 10000, pollingInterval: 500 });
-  await change();
+  await change(undefined, release.fencingToken);
   await release();
 });

@@ -4,6 +4,8 @@
 // Service: redis
 // Source:  https://github.com/symfony/lock/tree/v5.4.53
 // Claims:  lease
+// Report:  symfony-lock
+// Outdated: Debian 12's version
 require 'Symfony/Component/Lock/autoload.php';
 require 'worker.php';
 
@@ -14,6 +16,9 @@ repeat(function () {
     $store = new Symfony\Component\Lock\Store\RedisStore($redis);
     $lock = (new Symfony\Component\Lock\LockFactory($store))->createLock('job', 10);
     $lock->acquire(true);
-    change();
-    $lock->release();
+    try {
+        change($lock->isAcquired(...));
+    } finally {
+        $lock->release();
+    }
 });

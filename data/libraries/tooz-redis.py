@@ -1,5 +1,5 @@
 # Library: tooz on Redis
-# Install: debian python3-tooz python3-redis
+# Install: pypi tooz==9.2.0 redis==8.2.1
 # Service: redis
 # Source:  https://opendev.org/openstack/tooz
 # Claims:  renewed lease
@@ -15,8 +15,9 @@ coordinator.start(start_heart=True)
 
 
 def once() -> None:
-    with coordinator.get_lock("job"):
-        change()
+    lock = coordinator.get_lock(b"job")
+    with lock:
+        change(lock.is_still_owner)
 
 
 repeat(once)

@@ -11,4 +11,7 @@ import { change, repeat } from "./worker.mjs";
 const driver = redisStore({ connection: new Redis("redis://redis") });
 const verrou = new Verrou({ default: "redis", stores: { redis: { driver } } });
 
-await repeat(() => verrou.createLock("job", 10000).run(() => change()));
+await repeat(() => {
+  const lock = verrou.createLock("job", 10000);
+  return lock.run(() => change(() => !lock.isExpired()));
+});

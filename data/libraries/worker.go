@@ -3,6 +3,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -51,11 +53,18 @@ func ask(method, body string) (string, error) {
 	return strings.TrimSpace(string(text)), err
 }
 
-// change slowly increments a shared counter. A check returns an error if the library knows that
-// the lock is lost.
-func change(checks ...func() error) error {
-	say("holds")
-	if err := increment(checks); err != nil {
+// A check asks the library whether the lock is still held. It runs before the write.
+type check func() (bool, error)
+
+// change slowly increments a shared counter. The check is nil if the library has none. A library
+// with fencing tokens passes one.
+func change(isHeld check, token ...int64) error {
+	if len(token) == 0 {
+		say("holds")
+	} else {
+		fmt.Printf("{\"holds\": \"job\", \"token\": %d}\n", token[0])
+	}
+	if err := increment(isHeld); err != nil {
 		lost(err) // before the caller releases the lock
 		return err
 	}
@@ -63,7 +72,14 @@ func change(checks ...func() error) error {
 	return nil
 }
 
-func increment(checks []func() error) error {
+// changeUntilDone runs change for a library that cancels a context when the lock is lost.
+func changeUntilDone(held context.Context, token ...int64) error {
+	stop := context.AfterFunc(held, func() { lost(held.Err()) })
+	defer stop()
+	return change(func() (bool, error) { return held.Err() == nil, nil }, token...)
+}
+
+func increment(isHeld check) error {
 	text, err := ask("GET", "")
 	if err != nil {
 		return err
@@ -73,9 +89,11 @@ func increment(checks []func() error) error {
 		return err
 	}
 	time.Sleep(work())
-	for _, check := range checks {
-		if err := check(); err != nil {
+	if isHeld != nil {
+		if held, err := isHeld(); err != nil {
 			return err
+		} else if !held {
+			return errors.New("the lock is no longer held")
 		}
 	}
 	_, err = ask("PUT", strconv.Itoa(count+1))

@@ -35,21 +35,36 @@ const ask = (method, number) =>
   });
 
 /**
- * Adds one to a number that everybody changes, and takes its time for it.
- * @param {() => void} check throws where the library knows by then that the lock is lost
+ * Slowly increments a shared counter.
+ * @param {() => boolean} isHeld the library's check of the lock, which runs before the write
+ * @param {number} [token] the library's fencing token
  */
-export async function change(check = () => {}) {
-  console.log('{"holds": "job"}');
-  const count = await ask("GET");
-  await sleep(work);
+export async function change(isHeld = () => true, token = undefined) {
+  console.log(token === undefined ? '{"holds": "job"}' : `{"holds": "job", "token": ${token}}`);
   try {
-    check();
+    const count = await ask("GET");
+    await sleep(work);
+    if (!isHeld()) throw new Error("the lock is no longer held");
+    await ask("PUT", count + 1);
   } catch (error) {
-    lost(error);
+    lost(error); // before the caller releases the lock
     throw error;
   }
-  await ask("PUT", count + 1);
   console.log('{"releases": "job"}');
+}
+
+/**
+ * Runs `change` for a library that aborts a signal when the lock is lost.
+ * @param {AbortSignal} signal
+ */
+export async function changeUnlessAborted(signal) {
+  const report = () => lost(signal.reason);
+  signal.addEventListener("abort", report);
+  try {
+    await change(() => !signal.aborted);
+  } finally {
+    signal.removeEventListener("abort", report);
+  }
 }
 
 /**

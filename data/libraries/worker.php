@@ -5,13 +5,26 @@ function ask(string $method, int $number = 0): int {
     return (int) file_get_contents('http://resource/counter', false, stream_context_create(['http' => $http]));
 }
 
-/** Adds one to a number that everybody changes, and takes its time for it. */
-function change(): void {
+/** The library has told its user that something went wrong. */
+function lost(Throwable $error): void {
+    echo '{"lost": "job"} ', get_class($error), ': ', $error->getMessage(), "\n";
+}
+
+/** Slowly increments a shared counter. The library's check, $isHeld, runs before the write. */
+function change(?callable $isHeld = null): void {
     global $argv;
     echo '{"holds": "job"}', "\n";
-    $count = ask('GET');
-    usleep(1_000_000 * ($argv[1] ?? 2));
-    ask('PUT', $count + 1);
+    try {
+        $count = ask('GET');
+        usleep(1_000_000 * ($argv[1] ?? 2));
+        if ($isHeld !== null && !$isHeld()) {
+            throw new RuntimeException('the lock is no longer held');
+        }
+        ask('PUT', $count + 1);
+    } catch (Throwable $error) {
+        lost($error);  // before the caller releases the lock
+        throw $error;
+    }
     echo '{"releases": "job"}', "\n";
 }
 
@@ -21,8 +34,8 @@ function repeat(callable $once): void {
         echo '{"wants": "job"}', "\n";
         try {
             $once();
-        } catch (Throwable $error) {  // the library has told its user that something went wrong
-            echo '{"lost": "job"} ', get_class($error), ': ', $error->getMessage(), "\n";
+        } catch (Throwable $error) {
+            lost($error);
         }
         usleep(300_000);
     }

@@ -1,5 +1,6 @@
 """What the Python programs here have in common: the work that each does under its lock."""
 import http.client
+import json
 import sys
 import time
 from typing import Callable
@@ -18,18 +19,20 @@ def lost(why: object) -> None:
     print('{"lost": "job"}', repr(why), flush=True)
 
 
-def change(check: Callable[[], object] = lambda: None) -> None:
-    """Adds one to a number that everybody changes, and takes its time for it. The check raises
-    where the library knows by then that the lock is lost."""
-    print('{"holds": "job"}', flush=True)
-    count = int(ask("GET"))
-    time.sleep(work)
+def change(is_held: Callable[[], object] = lambda: True, token: int | None = None) -> None:
+    """Slowly increments a shared counter. `is_held` is the library's check of the lock, which runs
+    before the write. `token` is the library's fencing token."""
+    fence = {} if token is None else {"token": token}
+    print(json.dumps({"holds": "job", **fence}), flush=True)
     try:
-        check()
+        count = int(ask("GET"))
+        time.sleep(work)
+        if not is_held():
+            raise RuntimeError("the lock is no longer held")
+        ask("PUT", str(count + 1))
     except Exception as error:
-        lost(error)
+        lost(error)  # before the caller releases the lock
         raise
-    ask("PUT", str(count + 1))
     print('{"releases": "job"}', flush=True)
 
 

@@ -30,15 +30,31 @@ fn ask(method: &str, body: &str) -> Outcome<String> {
     Ok(response.split_once("\r\n\r\n").ok_or("incomplete response")?.1.trim().into())
 }
 
-/// Slowly increments a shared counter.
-pub fn change() -> Outcome {
+fn lost(why: &dyn Error) {
+    println!(r#"{{"lost": "job"}} {why}"#);
+}
+
+async fn increment(is_held: impl AsyncFn() -> Outcome<bool>) -> Outcome {
     let work = env::args().nth(1).map_or(Ok(2.0), |seconds| seconds.parse())?;
-    say("holds");
     let count: u64 = ask("GET", "")?.parse()?;
     thread::sleep(Duration::from_secs_f64(work));
+    if !is_held().await? {
+        return Err("the lock is no longer held".into());
+    }
     ask("PUT", &(count + 1).to_string())?;
-    say("releases");
     Ok(())
+}
+
+/// Slowly increments a shared counter. `is_held` is the library's check of the lock, which runs
+/// before the write.
+pub async fn change(is_held: impl AsyncFn() -> Outcome<bool>) -> Outcome {
+    say("holds");
+    let outcome = increment(is_held).await;
+    match &outcome {
+        Ok(()) => say("releases"),
+        Err(error) => lost(error.as_ref()), // before the caller releases the lock
+    }
+    outcome
 }
 
 /// Loops forever, with a rest in which other clients can acquire the lock.
@@ -46,7 +62,7 @@ pub async fn repeat(once: impl AsyncFn() -> Outcome) {
     loop {
         say("wants");
         if let Err(error) = once().await {
-            println!(r#"{{"lost": "job"}} {error}"#);
+            lost(error.as_ref());
         }
         thread::sleep(Duration::from_millis(300));
     }
