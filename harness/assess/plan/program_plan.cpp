@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 #include <utility>
 
 #include "backends/backend.hpp"
@@ -12,10 +11,9 @@
 #include "core/holders.hpp"
 #include "core/program_settings.hpp"
 #include "core/spinning.hpp"
-#include "core/violation.hpp"
 #include "core/without_ids.hpp"
+#include "harness/assess/plan/group_trials.hpp"
 #include "harness/assess/plan/guided_search.hpp"
-#include "harness/assess/plan/load_groups.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
 #include "harness/assess/status/data_evidence.hpp"
@@ -130,13 +128,14 @@ class ProgramPlan final : public Plan {
       return observations();
     }
     if (stage_ == Stage::observation && adds_clients()) return observations();
-    if (stage_ == Stage::observation && may_group_loads()) {
+    if (stage_ == Stage::observation && !is_cluster_ && !is_given(active_loads_setting) &&
+        may_group_loads(*observed_, selection_)) {
       stage_ = Stage::serial_run;
-      return {serial_probe()};
+      return {serial_probe(*observed_)};
     }
     if (stage_ == Stage::serial_run && !groups_.empty()) {
       stage_ = Stage::groups;
-      return group_probes();
+      return group_probes(*observed_, groups_);
     }
     const bool needs_lease = profile_.type.hides_grants && !profile_.type.lease_is_known;
     if (needs_lease && !std::exchange(has_measured_lease_, true)) {
@@ -275,75 +274,16 @@ class ProgramPlan final : public Plan {
     return true;
   }
 
-  bool may_group_loads() const {
-    const EventLog* const log = observed_->record.events.get();
-    const auto is_selected = [this](const PointRule& rule) {
-      return selection_.has(rule.condition);
-    };
-    return has_flag(options_.base.lock_settings, group_loads_setting) && !is_cluster_ &&
-           !is_given(active_loads_setting) && log != nullptr &&
-           log->loads.size() > loads_per_group && std::ranges::any_of(point_rules(), is_selected);
-  }
-
-  /// An invariant may rely on all loads, so a run that changes them accuses nobody.
-  Trial probe_of_loads(std::string_view setting, std::string value) const {
-    Trial probe{.scenario = observed_->scenario,
-                .conditions = {conditions::contention},
-                .is_probe = true,
-                .is_silent = true,
-                .is_optional = true};
-    probe.scenario.lock_settings.put(setting, std::move(value));
-    return probe;
-  }
-
-  Trial serial_probe() const {
-    constexpr Duration time_per_load = 300ms;
-    Trial probe = probe_of_loads(traffic_setting, std::string(traffic::serial));
-    probe.scenario.duration += time_per_load * std::ssize(observed_->record.events->loads);
-    return probe;
-  }
-
-  std::vector<Trial> group_probes() const {
-    std::vector<Trial> probes;
-    probes.reserve(groups_.size());
-    for (const LoadGroup& group : groups_)
-      probes.push_back(probe_of_loads(active_loads_setting, group.loads));
-    return probes;
-  }
-
   /// If a group's run does not pass, its points get their faults in runs with all loads.
   void learn_groups(const Outcome& outcome) {
-    const bool has_passed = outcome.gave_up.empty() && outcome.failure.empty() &&
-                            !first_violation_of(outcome) &&
-                            std::ranges::count(outcome.record.application.invariants,
-                                               Status::unknown, &InvariantResult::status) == 0;
-    if (!has_passed) return;
+    if (!is_usable_for_groups(outcome)) return;
     if (stage_ == Stage::serial_run) {
       groups_ = load_groups_of(outcome.record);
       return;
     }
-    const std::string loads = outcome.scenario.lock_settings.text(active_loads_setting);
-    Observation& seen = std::ranges::find(groups_, loads, &LoadGroup::loads)->seen;
-    seen = {outcome.scenario, points_of(outcome.record)};
-    for (const Point& point : seen.points) {
+    for (const Point& point : observe_group(outcome, groups_).points) {
       if (point.recurs) recurring_.insert(point.name);
     }
-  }
-
-  /// One list for each rule, with the trials of all groups.
-  std::vector<std::vector<Trial>> trials_at_usual_points(std::uint64_t& skipped) {
-    std::erase_if(groups_, [](const LoadGroup& group) { return group.seen.points.empty(); });
-    distribute_points(observations_.front(), groups_);
-    const auto trials_of = [&](const Observation& seen) {
-      return point_trials(seen, profile_, !recurring_.empty(), selection_, skipped);
-    };
-    std::vector<std::vector<Trial>> lists = trials_of(observations_.front());
-    for (const LoadGroup& group : std::views::reverse(groups_)) {
-      std::vector<std::vector<Trial>> own = trials_of(group.seen);
-      for (std::size_t rule = 0; rule < lists.size(); ++rule)
-        lists[rule].insert(lists[rule].begin(), own[rule].begin(), own[rule].end());
-    }
-    return lists;
   }
 
   void learn_from_events(const EventLog& log) {
@@ -465,7 +405,11 @@ class ProgramPlan final : public Plan {
     std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
     if (is_cluster_ && !of_cluster.recipes().empty())
       guided_ = std::make_unique<GuidedSearch>(of_cluster, *observed_);
-    std::ranges::move(trials_at_usual_points(skipped), std::back_inserter(lists));
+    const auto trials_of = [&](const Observation& seen) {
+      return point_trials(seen, profile_, !recurring_.empty(), selection_, skipped);
+    };
+    std::ranges::move(trials_of_groups(observations_.front(), groups_, trials_of),
+                      std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     std::vector<Trial> trials = other_timings();
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
