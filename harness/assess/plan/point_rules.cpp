@@ -180,7 +180,11 @@ PointFaults slow_holders(const Point& point, const Profile& profile, const Scena
 }
 
 /// A program's work cannot be lengthened from outside, but a server that it uses can be slow.
-PointFaults long_work(const Point& point, const Profile& profile, const Scenario&) {
+PointFaults long_work(const Point& point, const Profile& profile, const Scenario& scenario) {
+  // A slow lock server would also delay the renewals, which long work does not.
+  if (profile.uses_resource && calls_a_server(point, scenario) &&
+      (profile.lock_stores.empty() || profile.lock_stores.contains(point.server)))
+    return {};
   if (!point.is_in_hold || point.kind != PointVisit::Kind::request || point.ends_something ||
       point.changes || point.server.empty() || !profile.type.lease_is_known) {
     return {};
