@@ -3,13 +3,15 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <deque>
+#include <list>
 #include <ranges>
 
+#include "cli/assess/test_coverage.hpp"
 #include "core/cancellation.hpp"
 #include "core/program_settings.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -17,6 +19,7 @@ namespace {
 
 constexpr const char* overlapping_requests = "overlapping requests against their serial orders";
 constexpr std::size_t most_named_fields = 6;
+constexpr std::size_t most_kept_runs = 200;
 
 std::vector<std::string> accepted_data_of(const TestJob& job) {
   std::vector<std::string> patterns;
@@ -34,6 +37,13 @@ std::string uncompared_data(const std::set<std::string>& ignored) {
     names.push_back(fmt::format("{} more", ignored.size() - most_named_fields));
   }
   return fmt::format("data that varies between serial runs ({})", reports::listed(names));
+}
+
+bool has_load_with_steps(const Scenario& scenario) {
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  return loaded && std::ranges::any_of((*loaded)->loads, [](const deployment::Load& load) {
+           return load.steps.size() > 1;
+         });
 }
 
 }  // namespace
@@ -77,23 +87,24 @@ void SerialTest::run(const assess::LockType& type, const std::function<void()>& 
       .has_only_saved = job_.has_only_saved_runs};
   for (const SavedRunOfTest& saved : job_.saved_comparisons)
     options.saved.push_back(saved.trial.scenario);
-  std::deque<Outcome> known;
+  std::list<Outcome> known;  // The one that was used last comes last.
   result_ = directed::compare_with_serial_orders(
       *findings_.first_run, options, [&](const Scenario& scenario) {
         const auto found = std::ranges::find(known, scenario, &Outcome::scenario);
-        if (found != known.end()) return *found;
+        if (found != known.end()) {
+          known.splice(known.end(), known, found);
+          return *found;
+        }
         if (CancellationScope::is_cancelled()) return Outcome();
         ++runs_;
+        if (known.size() == most_kept_runs) known.pop_front();
         return known.emplace_back(assess::run_trial({.scenario = scenario}, job_.bounds).outcome);
       });
-  if (!result_.failure) {
-    if (CancellationScope::is_cancelled())
-      result_.obstacle = "the test ended too early. Give it more time";
-    return;
-  }
+  was_cut_short_ = CancellationScope::is_cancelled();
+  if (!result_.failure) return;
   Outcome outcome = assess::run_traced(*result_.failure, job_.bounds);
-  if (CancellationScope::is_cancelled())
-    outcome = *std::ranges::find(known, *result_.failure, &Outcome::scenario);
+  const auto untraced = std::ranges::find(known, *result_.failure, &Outcome::scenario);
+  if (CancellationScope::is_cancelled() && untraced != known.end()) outcome = *untraced;
   outcome.kept_for = {serializable_property};
   Verdict& verdict = outcome.verdicts.emplace_back();
   verdict.property = serializable_property;
@@ -114,15 +125,40 @@ void SerialTest::replace_missing_check(reports::TestReport& report) const {
       std::ranges::find(findings_.evidence.loads, false, &LoadEvidence::has_succeeded);
   if (load != findings_.evidence.loads.end()) {
     report.unknown = fmt::format("the load {} never succeeded", load->name);
-    report.remedy = fmt::format(
-        "Its first request got \"{}\". Correct the request, or list its status in `accept`.",
-        load->first_reply);
+    report.remedy = remedy_for_failed_load(*load);
   } else if (!asks_for_faults) {
     report.unknown = report.remedy = "";
   }
   if (job_.has_only_saved_runs) return;
   report.not_tested = {"crashes and all other faults (add an [[invariant]] to test them)",
                        "code that these runs did not reach"};
+}
+
+void SerialTest::report_gaps(reports::TestReport& report) const {
+  const bool is_unfinished = was_cut_short_ && !failure_;
+  if (is_unfinished && report.unknown.empty()) {
+    report.unknown = fmt::format("the test ended after {}, which is too early",
+                                 reports::counted(result_.compared, "interleaving"));
+    report.remedy = "Give it more time with --budget, or test fewer loads at a time.";
+  } else if (!result_.obstacle.empty() && report.unknown.empty()) {
+    report.unknown = "the requests could not be compared with their serial orders";
+    report.remedy = fmt::format("Fix this problem: {}.{}", result_.obstacle,
+                                is_only_check_ ? " Or add an [[invariant]]." : "");
+  }
+  report.was_cut_short |= is_unfinished;
+  if (was_cut_short_ && failure_ && !result_.experiment)
+    report.warnings.emplace_back("there was no time to find the cause, so raise --budget");
+  const bool is_tested = result_.obstacle.empty() && !is_unfinished;
+  (is_tested ? report.tested : report.not_tested).emplace_back(overlapping_requests);
+  if (result_.skipped > 0)
+    report.not_tested.push_back(
+        fmt::format("{} of {}", reports::grouped(result_.skipped),
+                    reports::counted(result_.skipped + result_.compared, "interleaving")));
+  if (has_load_with_steps(job_.options.base))
+    report.not_tested.emplace_back("the responses before the last step of a request");
+  if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));
+  for (const std::string& pattern : accepted_data_of(job_))
+    report.not_tested.push_back(pattern + " (its differences are accepted)");
 }
 
 void SerialTest::complete(reports::TestReport& report) const {
@@ -135,20 +171,7 @@ void SerialTest::complete(reports::TestReport& report) const {
   }
   report.runs += runs_;
   if (is_only_check_) replace_missing_check(report);
-  if (!result_.obstacle.empty() && report.unknown.empty()) {
-    report.unknown = "the requests could not be compared with their serial orders";
-    report.remedy =
-        fmt::format("Fix this problem{}: {}.", is_only_check_ ? ", or add an [[invariant]]" : "",
-                    result_.obstacle);
-  }
-  (result_.obstacle.empty() ? report.tested : report.not_tested).emplace_back(overlapping_requests);
-  if (result_.skipped > 0)
-    report.not_tested.push_back(
-        fmt::format("{} of {}", result_.skipped,
-                    reports::counted(result_.skipped + result_.compared, "interleaving")));
-  if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));
-  for (const std::string& pattern : accepted_data_of(job_))
-    report.not_tested.push_back(pattern + " (its differences are accepted)");
+  report_gaps(report);
   if (failure_)
     report.failures[overlapping_requests] = {FindingKind::risk, std::string(not_serializable_risk)};
   using Result = reports::SavedFindingResult::Result;

@@ -26,17 +26,21 @@ class SerialTest {
   void run(const assess::LockType& type, const std::function<void()>& on_start);
   /// The interleaving that matches no serial order, with its trace and its experiment.
   const std::optional<Outcome>& failure() const { return failure_; }
+  /// Those of the failure. They are known even if there was no time for its experiment.
+  const std::vector<DataDifference>& differences() const { return result_.differences; }
   /// Adds the coverage and the saved findings. The report must have its findings.
   void complete(reports::TestReport& report) const;
 
  private:
   bool is_due() const;
   void replace_missing_check(reports::TestReport& report) const;
+  void report_gaps(reports::TestReport& report) const;
 
   const TestJob& job_;
   const assess::Findings& findings_;
   bool is_only_check_ = false;
   bool has_run_ = false;
+  bool was_cut_short_ = false;
   directed::OracleResult result_;
   std::optional<Outcome> failure_;
   std::uint64_t runs_ = 0;

@@ -76,12 +76,7 @@ MissingEvidence without_selected_fault(const assess::Findings& findings, const T
 MissingEvidence missing_precondition(const assess::TestEvidence& evidence) {
   const auto load = std::ranges::find(evidence.loads, false, &LoadEvidence::has_succeeded);
   if (load != evidence.loads.end()) {
-    return {fmt::format("the load {} never succeeded", load->name),
-            load->first_reply.empty()
-                ? "It finished no request. Shorten its `interval`, or raise `duration`."
-                : fmt::format("Its first request got \"{}\". Correct the request, or list its "
-                              "status in `accept`.",
-                              load->first_reply),
+    return {fmt::format("the load {} never succeeded", load->name), remedy_for_failed_load(*load),
             true};
   }
   if (!evidence.unreadable_lock_command.empty()) {
@@ -302,6 +297,15 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
     report.warnings.push_back("some runs could not be checked: " + findings.obstacle);
   }
   return report;
+}
+
+std::string remedy_for_failed_load(const LoadEvidence& load) {
+  if (load.first_reply.empty())
+    return "It finished no request. Shorten its `interval`, or raise `duration`.";
+  return fmt::format(
+      "Its first request got \"{}\". If that reply is expected, as it may be after another load's "
+      "request, list its status in `accept`. Otherwise correct the request.",
+      load.first_reply);
 }
 
 reports::ResultsByFault results_by_fault(const assess::Findings& findings,

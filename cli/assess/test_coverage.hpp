@@ -22,4 +22,7 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
 reports::ResultsByFault results_by_fault(const assess::Findings& findings,
                                          const reports::TestReport& report);
 
+/// What to do about a load that never succeeded.
+std::string remedy_for_failed_load(const LoadEvidence& load);
+
 }  // namespace lockstep

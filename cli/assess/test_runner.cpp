@@ -140,7 +140,9 @@ class TestRun {
   }
 
   std::optional<Explained> compare(SerialTest& serial) {
-    const CancellationScope scope([this] { return has_used(search_percent); });
+    const CancellationScope scope([this, end = Clock::now() + longest_test] {
+      return has_used(search_percent) || (!job_.budget && Clock::now() >= end);
+    });
     std::optional<TestProgress::Phase> phase;
     serial.run(plan_->type(), [&] { phase.emplace(progress_, "comparing with serial orders"); });
     const std::optional<Outcome>& run = serial.failure();
@@ -148,6 +150,7 @@ class TestRun {
     const std::string id(not_serializable_risk);
     const std::optional<std::string> reason = acceptance_of(job_, id);
     reports::Diagnosis diagnosis = reports::diagnose(*run).value_or(reports::Diagnosis());
+    if (diagnosis.differences.empty()) diagnosis.differences = serial.differences();
     if (!diagnosis.differences.empty()) {
       diagnosis.fix.text +=
           fmt::format("{}If the difference is harmless, add --accept {}.",
@@ -164,7 +167,7 @@ class TestRun {
                      *run};
   }
 
-  /// Without a budget, only the search has a limit.
+  /// Without a budget, only the search and the comparison with serial orders have a limit.
   bool has_used(std::int64_t percent) {
     return interrupt_.flag() ||
            (job_.budget && Clock::now() - begin_ >= *job_.budget / 100 * percent);

@@ -31,6 +31,8 @@ std::string items_text(const ItemCounts& items, int sign) {
         parts.push_back(field.first + " = " + cut(field.second, 40));
     }
     if (parts.size() > most_shown_fields) {
+      // Of a long response, the status says the most.
+      sort_stably_by(parts, [](const std::string& part) { return !part.starts_with("status = "); });
       parts.resize(most_shown_fields);
       parts.emplace_back("...");
     }

@@ -9,8 +9,16 @@
 namespace lockstep::directed {
 namespace {
 
-constexpr std::size_t most_compared_interleavings = 40;
+/// Beyond this many, only the interleavings that a pass needs are compared.
+constexpr std::size_t usual_interleavings = 40;
 constexpr std::size_t id_offset = 1000;
+
+/// Two units that share data need every stop. The serial run cannot rule one out, because a rival
+/// that comes earlier may take another branch, and use other data.
+bool is_needed_for_pass(const Interleaving& one) {
+  return one.promise != Interleaving::Promise::three_units &&
+         one.promise != Interleaving::Promise::unrelated_units;
+}
 
 /// All orders of the stopped unit and its rivals, without the requests that were `refused`.
 std::vector<Order> serial_orders_of(const Order& order, const std::set<std::size_t>& refused = {}) {
@@ -173,6 +181,7 @@ class SerialOracle {
                  : Status::holds;
     };
     result_.failure = failed.scenario;
+    result_.differences = differences;
     result_.experiment = find_window(failed, has_same_difference, run_);
     if (result_.experiment) result_.experiment->differences = differences;
   }
@@ -208,12 +217,12 @@ class SerialOracle {
     bool has_threads = true;
     for (std::size_t count = 0; const Interleaving& one : interleavings_of(serial)) {
       if (result_.failure) break;
-      if (one.promise == Interleaving::Promise::one_replica &&
-          count < most_compared_interleavings) {
+      if (one.promise == Interleaving::Promise::one_replica && !CancellationScope::is_cancelled()) {
         has_threads = has_threads && could_rival_start(run_(with_order(setup, one.order)));
         if (!has_threads) continue;
       }
-      if (++count > most_compared_interleavings || CancellationScope::is_cancelled()) {
+      const bool is_due = ++count <= usual_interleavings || is_needed_for_pass(one);
+      if (!is_due || CancellationScope::is_cancelled()) {
         ++result_.skipped;
       } else if (compare(with_order(setup, one.order)) == Status::violated) {
         explain(with_order(setup, one.order));

@@ -24,6 +24,7 @@ struct OracleResult {
   std::set<std::string> ignored{};
   std::optional<Scenario> failure{};
   std::optional<Experiment> experiment{};  // of the failure
+  std::vector<DataDifference> differences{};
   std::vector<Status> saved{};
 };
 

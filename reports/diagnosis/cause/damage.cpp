@@ -73,6 +73,16 @@ std::string general_fix(const Investigation& run, const Cause& cause, const Unit
       &first == opening ? name_with_line(window.front()) : statement_name(first, run.log()), last);
 }
 
+/// Without an invariant, the reader must judge the race by what its requests were.
+std::string requests_sentence(const Cause& cause) {
+  std::vector<std::string> parts;
+  for (const Unit* unit : cause.units) {
+    if (unit->request != nullptr)
+      parts.push_back(label_of(cause, unit) + " handled " + shortened(unit->request->text, 60));
+  }
+  return parts.empty() ? "" : ". " + listed(parts);
+}
+
 std::string race_sentence(const Investigation& run, const Cause& cause, const Unit* stopped,
                           const std::vector<StoryStep>& window) {
   std::vector<std::string> rivals;
@@ -87,7 +97,7 @@ std::string race_sentence(const Investigation& run, const Cause& cause, const Un
   if (run.outcome.experiment->kind == ExperimentKind::overlap)
     overlap = "two of them overlap on one replica";
   if (run.failure.property == serializable_property)
-    return "no serial order leaves the data that remains if " + overlap;
+    return "no serial order leaves the data that remains if " + overlap + requests_sentence(cause);
   return fmt::format("one after the other, {} pass. They fail if {}",
                      cause.anomaly == Anomaly::unknown ? "these requests or jobs" : "they",
                      overlap);

@@ -143,6 +143,13 @@ TEST_F(DirectedRuns, WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedForIts
               StartsWith("PASS"));
 }
 
+TEST_F(DirectedRuns, ARaceIsFoundBehindManyHarmlessInterleavings) {
+  const nlohmann::json found =
+      finding(app("def handle(n): add('sum'); [call('INCR', 'hits') for _ in range(42)]"));
+  EXPECT_THAT(field_of_each(found.at("differences"), "object"), ElementsAre("sum"));
+  EXPECT_THAT(found.at("cause").get<std::string>(), HasSubstr(" handled POST /"));
+}
+
 TEST_F(DirectedRuns, APassingConfigurationIsComparedOnlyOnRequest) {
   const std::string handler = "def handle(n): add('hits'); call('INCR', 'sum')";
   EXPECT_THAT(result(app(handler, counted)), StartsWith("PASS"));
