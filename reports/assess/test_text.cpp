@@ -32,6 +32,18 @@ std::string help_line(const std::string& text) {
   return "help: " + wrapped(printable(text), 6, terminal_columns) + "\n";
 }
 
+/// A long path loses its first directories, and a long command its end.
+std::string short_subject(std::string subject) {
+  constexpr std::size_t longest = 32;
+  const bool is_path = subject.find(' ') == std::string::npos;
+  while (is_path && columns(subject) > longest) {
+    const std::size_t slash = subject.find('/', subject.find('/') + 1);
+    if (slash == std::string::npos) break;
+    subject.replace(0, slash, "…");
+  }
+  return shortened(subject, longest);
+}
+
 class TestText {
  public:
   TestText(const TestReport& report, const TextOptions& options)
@@ -40,8 +52,12 @@ class TestText {
   std::string whole() const {
     if (options_.detail == Detail::headline) return first_line();
     if (status_ == TestStatus::pass || status_ == TestStatus::unknown) {
-      return paragraphs(
-          {first_line() + next_step(), table(), finding_lists(0), coverage(true), ending()});
+      // No row of the table stands for this risk.
+      const auto race =
+          std::ranges::find(report_.findings, not_serializable_risk, &TestFinding::id);
+      const bool has_race = race != report_.findings.end() && is_open(*race);
+      return paragraphs({first_line() + next_step(), has_race ? details(*race) : "", table(),
+                         finding_lists(0), coverage(true), ending()});
     }
     const TestFinding& main = report_.findings.front();
     const std::string answer = first_line() + cause_and_fix(main);
@@ -96,7 +112,8 @@ class TestText {
   std::string first_line() const {
     const std::size_t indent = name_of(status_).size() + 2;
     std::string line = fmt::format("{}: {}", report_.subject, summary_of(report_));
-    if (indent + columns(line) > terminal_columns) line = summary_of(report_);
+    if (indent + columns(line) > terminal_columns)
+      line = short_subject(report_.subject) + ": " + summary_of(report_);
     if (options_.detail != Detail::headline) return labelled(status_label(), line, indent);
     return fmt::format("{}  {}\n", status_label(), printable(line));
   }
@@ -113,10 +130,19 @@ class TestText {
     return labelled(style_.bold("Fix"), text, name_of(status_).size() + 2);
   }
 
+  /// A risk's headline names its fault. Without differences, nothing else would name the damage.
+  std::string damage_of(const TestFinding& finding) const {
+    const Diagnosis& diagnosis = finding.diagnosis;
+    const bool is_unnamed = finding.kind == FindingKind::risk && diagnosis.differences.empty() &&
+                            diagnosis.property == "invariants";
+    return is_unnamed ? labelled(style_.bold("Data"), diagnosis.result, diagnosis_indent) : "";
+  }
+
   std::string cause_and_fix(const TestFinding& finding) const {
     Fix fix = finding.diagnosis.fix;
     fix.text = fix_of(finding);
-    return cause_text(finding.diagnosis, options_.colour) + fix_text(fix, options_.colour);
+    return damage_of(finding) + cause_text(finding.diagnosis, options_.colour) +
+           fix_text(fix, options_.colour);
   }
 
   std::string details(const TestFinding& finding) const {

@@ -52,8 +52,8 @@ std::string experiment_tables(const Diagnosis& diagnosis) {
 
 class EvidenceDiagram {
  public:
-  explicit EvidenceDiagram(const std::vector<StoryStep>& steps)
-      : steps_(steps), lanes_(unit_lanes(steps)) {
+  EvidenceDiagram(const std::vector<StoryStep>& steps, const std::vector<DataDifference>& damage)
+      : steps_(steps), damage_(damage), lanes_(unit_lanes(steps)) {
     for (const bool must_decide : {true, false}) {
       for (const StoryStep& step : steps) {
         if (lock_.empty() && (!must_decide || step.importance != Importance::context))
@@ -101,16 +101,28 @@ class EvidenceDiagram {
     return fmt::format("c{}", lane < lane_colors ? lane : 9);
   }
 
-  /// The deciding steps, and as many others as fit: first those that begin or end a hold.
+  /// Whether it is its lane's first write to data that ended up wrong.
+  bool causes_damage(const StoryStep& step) const {
+    const auto first = std::ranges::find_if(steps_, [&](const StoryStep& one) {
+      return one.detail.writes && one.detail.lane == step.detail.lane &&
+             one.detail.object == step.detail.object;
+    });
+    return first != steps_.end() && &*first == &step &&
+           std::ranges::count(damage_, step.detail.object, &DataDifference::object) > 0;
+  }
+
+  /// The deciding steps, and as many others as fit: first those that damage data, and then those
+  /// that begin or end a hold.
   std::vector<bool> first_rows() const {
     const auto rank = [&](const StoryStep& step) {
       if (step.importance > Importance::useful) return 0;
-      if (!lock_.empty() && step.detail.lock == lock_) return 1;
-      return step.importance == Importance::useful ? 2 : step.detail.writes ? 3 : 4;
+      if (causes_damage(step)) return 1;
+      if (!lock_.empty() && step.detail.lock == lock_) return 2;
+      return step.importance == Importance::useful ? 3 : step.detail.writes ? 4 : 5;
     };
     std::vector<bool> shown(steps_.size());
     std::size_t count = 0;
-    for (int wanted = 0; wanted <= 4; ++wanted) {
+    for (int wanted = 0; wanted <= 5; ++wanted) {
       for (std::size_t i = 0; i < steps_.size(); ++i) {
         if (rank(steps_[i]) != wanted || (wanted > 0 && count >= most_first_rows)) continue;
         shown[i] = true;
@@ -194,6 +206,7 @@ class EvidenceDiagram {
   }
 
   const std::vector<StoryStep>& steps_;
+  const std::vector<DataDifference>& damage_;
   std::vector<std::string> lanes_;
   std::string lock_;  // the one that has a lane
   bool has_data_ = false;
@@ -202,9 +215,9 @@ class EvidenceDiagram {
 }  // namespace
 
 std::string evidence_diagram(const Diagnosis& diagnosis) {
-  return diagnosis.steps.empty()
-             ? ""
-             : EvidenceDiagram(diagnosis.steps).html(experiment_tables(diagnosis));
+  return diagnosis.steps.empty() ? ""
+                                 : EvidenceDiagram(diagnosis.steps, diagnosis.differences)
+                                       .html(experiment_tables(diagnosis));
 }
 
 }  // namespace lockstep::reports

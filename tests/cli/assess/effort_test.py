@@ -105,7 +105,7 @@ class Work(Case):
                                    "2", "--accept", "risks", *options, LOCKSTEP_SYSCALL_LOG=log)
             return test.communicate()[0], len(os.listdir(log))
         brief, full = report_and_runs(), report_and_runs("--junit", "junit.xml")
-        self.assertIn("1 risk accepted", brief[0])
+        self.assertRegex(brief[0], r"1\s+risk\s+accepted")
         self.assertEqual(brief[0], full[0])
         self.assertLess(brief[1], full[1])
 

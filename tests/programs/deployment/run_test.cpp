@@ -72,9 +72,9 @@ TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
         std::pair("def handle(n): acquire(); c = int(call('GET', 'count') or 0); call('DEL', "
                   "'lock'); time.sleep(0.2); call('SET', 'count', c + 1)",
                   "released lock before its write")}) {
-    EXPECT_THAT(
-        tested(deploy(redis, server_with(handler), counted)),
-        AllOf(StartsWith("BUG \"all are counted\" failed: GET count is"), HasSubstr(cause)));
+    EXPECT_THAT(tested(deploy(redis, server_with(handler), counted)),
+                AllOf(StartsWith("BUG "), HasSubstr("\"all are counted\" failed: GET count is"),
+                      HasSubstr(cause)));
   }
 }
 
