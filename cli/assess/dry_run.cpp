@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <map>
 #include <set>
@@ -103,6 +105,13 @@ bool repeats_an_exit_message(const Event& printed, const Outcome& outcome) {
   });
 }
 
+/// PORT is not named in "TRANSPORT" or in "PORT_RANGE".
+bool names_variable(std::string text, const std::string& name) {
+  std::ranges::replace_if(
+      text, [](unsigned char letter) { return std::isalnum(letter) == 0 && letter != '_'; }, ' ');
+  return deployment::has_part(" " + text + " ", " " + name + " ");
+}
+
 /// The variables that a failed program's message names, that its code reads, and that are not set.
 std::set<std::string> missing_variables(const Outcome& outcome) {
   std::set<std::string> missing;
@@ -112,7 +121,7 @@ std::set<std::string> missing_variables(const Outcome& outcome) {
     for (const ProgramError& error : outcome.program_errors) {
       if (group.image || !error.node.starts_with(group.name + "-")) continue;
       for (const std::string& name : hints_from_sources(group.directory).variables) {
-        if (deployment::has_part(error.text, name) &&
+        if (names_variable(error.text, name) &&
             deployment::value_in(group.environment, name) == nullptr)
           missing.insert(name);
       }

@@ -84,7 +84,7 @@ TEST_F(Traffic, ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {
 }
 
 TEST_F(Traffic, ADryRunShowsWhyAProgramExitedOnceAndNamesTheMissingVariable) {
-  const std::string app = serve(payments, "import os\nos.getenv('MODE')\nos.environ['API_URL']",
+  const std::string app = serve(payments, "import os\nos.getenv('URL')\nos.environ['API_URL']",
                                 "[[load]]\npost = \"/\"\n" + charged_once);
   const nlohmann::json result = run_json({"test", app, "--dry-run"});
   EXPECT_THAT(result.at("errors").get<std::vector<std::string>>(),
