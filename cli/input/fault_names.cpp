@@ -27,7 +27,8 @@ std::vector<const FaultType*> rows_where(Predicate matches) {
 
 std::vector<const FaultType*> faults_named(std::string_view name) {
   const auto column = std::ranges::find(matrix_columns(), name, &MatrixColumn::code);
-  if (column != matrix_columns().end()) name = column->name;
+  if (column != matrix_columns().end())
+    name = column->former_name.empty() ? column->name : column->former_name;
   auto rows = rows_where(
       [&](const FaultType& row) { return row.name == name || is_in(row.aliases.others, name); });
   if (rows.empty())

@@ -8,8 +8,9 @@
 namespace lockstep {
 namespace {
 
-MatrixColumn fault_column(const char* code, const char* name, std::vector<std::string> faults) {
-  return {code, name, std::string(find_fault_class(code)->summary), std::move(faults)};
+MatrixColumn fault_column(const char* code, const char* name, std::vector<std::string> faults,
+                          const char* former_name = "") {
+  return {code, name, std::string(find_fault_class(code)->summary), std::move(faults), former_name};
 }
 
 }  // namespace
@@ -18,21 +19,21 @@ const std::vector<MatrixColumn>& matrix_columns() {
   static const std::vector<MatrixColumn> columns{
       fault_column("0", "no-fault", {}),
       fault_column("W", "long-work", {}),
-      fault_column("G", "client-pause", {"gc-pause"}),
+      fault_column("G", "pause", {"gc-pause"}, "client-pause"),
       fault_column("C", "client-crash", {"crash"}),
       fault_column("Rf", "server-restart", {"crash", "power-loss"}),
-      fault_column("Rn", "server-state-loss", {"crash", "power-loss", "state-loss"}),
+      fault_column("Rn", "state-loss", {"crash", "power-loss", "state-loss"}, "server-state-loss"),
       fault_column("Fo", "failover", {"crash", "power-loss", "partition"}),
       fault_column("J+", "server-clock-forward", {"clock-jump"}),
       fault_column("J-", "server-clock-back", {"clock-jump"}),
       fault_column("Jc", "client-clock-jump", {"clock-jump"}),
       fault_column("d", "small-drift", {"clock-drift"}),
       fault_column("D", "large-drift", {"clock-drift"}),
-      fault_column("Ps", "client-partition", {"partition"}),
+      fault_column("Ps", "partition", {"partition"}, "client-partition"),
       fault_column("Pa", "one-way-partition", {"partition"}),
-      fault_column("S", "slow-network", {"delay"}),
-      fault_column("X", "loss-with-retry", {"loss"}),
-      fault_column("T", "slow-acquire-reply", {"delay"}),
+      fault_column("S", "message-delay", {"delay"}, "slow-network"),
+      fault_column("X", "packet-loss", {"loss"}, "loss-with-retry"),
+      fault_column("T", "late-reply", {"delay"}, "slow-acquire-reply"),
       fault_column("E", "delayed-write", {"delay"}),
       {"RP1", "fence-writes", "the resource checks fencing tokens on writes"},
       {"RP2", "fence-all", "the resource checks fencing tokens on reads and writes"},
@@ -42,11 +43,11 @@ const std::vector<MatrixColumn>& matrix_columns() {
 }
 
 std::vector<std::string> select_columns(std::string_view word) {
-  const std::string_view fault = word == "pause" ? "gc-pause" : word;
   std::vector<std::string> codes;
   for (const MatrixColumn& column : matrix_columns()) {
-    const bool tests_fault = std::ranges::count(column.faults, fault) > 0;
-    if (column.code == word || column.name == word || tests_fault) codes.push_back(column.code);
+    const bool tests_fault = std::ranges::count(column.faults, word) > 0;
+    const bool is_named = column.name == word || (!word.empty() && column.former_name == word);
+    if (column.code == word || is_named || tests_fault) codes.push_back(column.code);
   }
   return codes;
 }

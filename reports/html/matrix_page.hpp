@@ -11,7 +11,7 @@ namespace lockstep::reports {
 
 struct MatrixPageColumn {
   std::string code;     // "G"
-  std::string name;     // "client-pause"
+  std::string name;     // "pause"
   std::string summary;  // "a client is paused for longer than the lease"
 };
 

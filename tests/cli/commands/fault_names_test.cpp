@@ -39,6 +39,15 @@ TEST(FaultNames, AMatrixColumnGivesTheSameJsonByNameAndByCode) {
                     {"fairness", "FIFO"}});
 }
 
+TEST(FaultNames, AMatrixColumnHasTheNameThatTestsUse) {
+  expect_same_json({"matrix", "--locks", "redis-setpx", "--runs", "1", "--faults"},
+                   {{"pause", "G"},
+                    {"state-loss", "Rn"},
+                    {"message-delay", "S"},
+                    {"packet-loss", "X"},
+                    {"late-reply", "T"}});
+}
+
 TEST(FaultNames, AFaultSelectsEachMatrixColumnThatTestsItOnce) {
   expect_same_json({"matrix", "--locks", "redis-setpx", "--runs", "1", "--faults"},
                    {{"gc-pause", "G"},
@@ -77,8 +86,7 @@ TEST(FaultNames, TextShowsTheNewNameAndJsonKeepsTheOldOne) {
     words.emplace_back("--json");
     EXPECT_THAT(lockstep_with(words).out, HasSubstr(json));
   };
-  expect({"matrix", "--locks", "redis-setpx", "--faults", "G"}, "\nclient-pause ",
-         R"("fault": "G")");
+  expect({"matrix", "--locks", "redis-setpx", "--faults", "G"}, "\npause ", R"("fault": "G")");
   expect({"envelope", "redis-setpx", "-d", "2s", "--runs", "1", "--columns", "2", "--x",
           "jump=0..1s", "--y", "lease=1s..2s"},
          "clock-jump from", R"("name": "jump")");
