@@ -21,7 +21,17 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from accuracy_cases import read_cases
-from accuracy_scores import Grade, Json, Score, grade, is_wrong_program, seconds_to_bug, summary_of
+from accuracy_page import table_of, write_table
+from accuracy_scores import (
+    Grade,
+    Json,
+    Score,
+    counts_of,
+    grade,
+    is_wrong_program,
+    seconds_to_bug,
+    summary_of,
+)
 
 CORPUS = Path(__file__).resolve().parent.parent / "tests/accuracy"
 
@@ -166,10 +176,13 @@ def parse_arguments() -> argparse.Namespace:
     add("--random", action=argparse.BooleanOptionalAction, help="compare with random faults")
     add("--save", type=Path, metavar="DIR", help="keep the results there, and continue from them")
     add("--restart", action="store_true", help="ignore the saved results")
+    add("--page", action="store_true", help="write the table in bench/README.md")
     add("-j", "--jobs", type=int, default=len(os.sched_getaffinity(0)), help="cases at a time")
     options = parser.parse_intermixed_args()
     if not options.lockstep.is_file():
         parser.error(f"{options.lockstep} does not exist")
+    if options.page and (options.files or options.sample or options.only != [""]):
+        parser.error("--page needs all cases")
     options.build = hashlib.sha256(options.lockstep.read_bytes()).hexdigest()
     options.lockstep = str(options.lockstep.resolve())
     return options
@@ -189,6 +202,9 @@ def main() -> int:
             print("\nThe finished cases are saved. Repeat the command to continue.")
         return 130
     print("", *summary_of(scores), sep="\n")
+    if options.page:
+        rounds = tomllib.loads((CORPUS / "first_sight.toml").read_text())["round"]
+        write_table(Path(__file__).with_name("README.md"), table_of(counts_of(scores), rounds))
     expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
     surprises = [one for one in scores if one.surprise(expected)]
     for one in surprises:

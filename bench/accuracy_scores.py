@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Any
 
 Json = dict[str, Any]
+Count = tuple[str, int, int]  # a name, a count, and of how many
 
 
 class Grade(StrEnum):
@@ -94,7 +95,7 @@ def grade(case: Json, result: Json) -> tuple[Grade, str]:
     return Grade.RIGHT, ""
 
 
-def summary_of(scores: list[Score]) -> list[str]:
+def counts_of(scores: list[Score]) -> list[Count]:
     wrong = [one for one in scores if is_wrong_program(one.case)]
     grades = [one.grade for one in scores]
     causes = sum(one in CAUSE_GRADES for one in grades)
@@ -106,7 +107,12 @@ def summary_of(scores: list[Score]) -> list[str]:
     if any(one.found_at_random is not None for one in wrong):
         found = sum(bool(one.found_at_random) for one in wrong)
         counts.append(("found at random", found, len(wrong)))
-    lines = [f"{name:16}{count:4} of {total}" for name, count, total in counts]
+    return counts
+
+
+def summary_of(scores: list[Score]) -> list[str]:
+    wrong = [one for one in scores if is_wrong_program(one.case)]
+    lines = [f"{name:16}{count:4} of {total}" for name, count, total in counts_of(scores)]
     lines.append(f"CPU time: {sum(one.cpu_seconds for one in scores):.0f} s")
     if times := [one.seconds_to_bug for one in wrong if one.seconds_to_bug is not None]:
         lines.append(f"Median CPU time to a bug: {statistics.median(times):.1f} s")

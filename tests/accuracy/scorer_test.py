@@ -15,6 +15,7 @@ BENCH = CORPUS.parents[1] / "bench"
 sys.path.insert(0, str(BENCH))
 
 from accuracy_cases import read_cases  # noqa: E402
+from accuracy_page import table_of  # noqa: E402
 from accuracy_scores import Grade, Score, grade  # noqa: E402
 
 WRONG = {"name": "wrong", "accepted": ["bug"], "statements": ["GET count", "SET count"],
@@ -29,6 +30,16 @@ def result(status="bug", **changes):
     bug = {"kind": "bug", "cause": "Lost update", "anomaly": "lost-update", "mechanism": "no-lock",
            "steps": [step("GET count"), step("SET count 1")], "found_after_cpu_ms": 1, **changes}
     return {"status": status, "summary": "", "findings": [bug] if status == "bug" else []}
+
+
+class Page(unittest.TestCase):
+    def test_known_cases_never_count_as_first_sight(self):
+        rounds = [{"cases": "a", "bugs found": [1, 2]},
+                  {"cases": "b", "bugs found": [3, 4], "working fix": [1, 3]}]
+        table = table_of([("bugs found", 7, 7), ("false BUG", 0, 9)], rounds)
+        self.assertIn("| bugs found | 7 of 7 | 4 of 6 |", table)
+        self.assertIn("| false BUG | 0 of 9 | not measured |", table)
+        self.assertIn("| working fix | not measured | 1 of 3 |", table)
 
 
 class Grades(unittest.TestCase):
