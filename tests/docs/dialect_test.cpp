@@ -1,5 +1,5 @@
-// Checks that the manual, the help and ordinary output use none of the terms that the writing
-// guide replaces. The list of patterns is optional test data.
+// Checks that the manual, the help and ordinary output use none of the terms in dialect.txt,
+// for which engineers have a standard one.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -12,14 +12,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* patterns = LOCKSTEP_SHARED_DIR "/design/dialect.txt";
+constexpr const char* patterns = LOCKSTEP_SOURCE_DIR "/tests/docs/dialect.txt";
 
 class PlainEnglish : public testing::Test {
  protected:
-  void SetUp() override {
-    if (!fs::exists(patterns)) GTEST_SKIP() << "absent: " << patterns;
-  }
-
   /// Returns the matching lines of the files, and any error of grep.
   std::string matches_in(const std::string& files) {
     return runner_.run(std::string("LC_ALL=C grep -nE -f '") + patterns + "' " + files).text;
