@@ -177,6 +177,7 @@ struct LibrariesRequest {
   std::uint64_t workers = 0;
   OutputFolder output;
   bool install = false;  // install the libraries instead of testing them
+  bool resume = false;   // keep the finished rows in `output`
 };
 struct ExhaustRequest {
   ScenarioRequest scenario;  // its faults are not used

@@ -131,57 +131,62 @@ OptionGroups bind_libraries(Request& request) {
            budget_option(libraries.budget, "no limit"),
            workers_option(&libraries.workers),
        }},
-      {"Output", {output_option(libraries.output, "the HTML report")}},
+      {"Output",
+       {
+           output_option(libraries.output, "the HTML report"),
+           Option{"--resume", "", &libraries.resume,
+                  "Keep the finished rows that the same test has saved in the output directory"},
+       }},
   };
 }
 
 }  // namespace
 
 CommandGroup compare_commands() {
-  return {"Compare locks",
-          {
-              {"compare",
-               "Compare the failure rates of two locks",
-               "Runs both locks, or two configurations of one lock, on the same seeds.",
-               {{"Compare two locks under power loss",
-                 "lockstep compare redis-setpx redlock --faults power-loss"},
-                {"Compare two lease lengths",
-                 "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults gc-pause"}},
-               bind_compare},
-              {"versus",
-               "Show two locks side by side on one seed",
-               "Runs each lock once, and shows where the results differ.",
-               {{"Save both timelines on one page",
-                 "lockstep versus redis-setpx redlock --faults power-loss -o versus"},
-                {"Try a known bug on another lock",
-                 "lockstep versus redis-setpx zk-seq --scenario write-after-pause"}},
-               bind_versus},
-              {"envelope",
-               "Find the safe range of two parameters",
-               "Each parameter is a setting, such as the lease length, or the size of a fault, "
-               "such as the length of a pause.",
-               {{"Find the longest safe pause for each lease length",
-                 "lockstep envelope redis-setpx --x gc-pause=0..20s --y lease=1s..30s"},
-                {"Combine two faults, and save a chart",
-                 "lockstep envelope redis-setpx --x gc-pause=0..20s --y delay=0..5s -o chart"}},
-               bind_envelope},
-              {"matrix",
-               "Show which locks tolerate which faults",
-               "Tests each lock under each targeted fault, and compares the result with the "
-               "expected one.",
-               {{"Test one lock under every fault", "lockstep matrix --locks redis-setpx"},
-                {"Compare two locks, and save an HTML report",
-                 "lockstep matrix --locks redlock,zk-seq --faults gc-pause,crash -o matrix"}},
-               bind_matrix},
-              {"libraries",
-               "Test published lock libraries against real servers",
-               "Runs `lockstep test` on each unmodified library. To install a library and its "
-               "server first, run `lockstep libraries --install NAME`.",
-               {{"Test one library under pauses", "lockstep libraries redis-py --faults gc-pause"},
-                {"Save an HTML report",
-                 "lockstep libraries redis-py --faults crash --runs 1 -o report"}},
-               bind_libraries},
-          }};
+  return {
+      "Compare locks",
+      {
+          {"compare",
+           "Compare the failure rates of two locks",
+           "Runs both locks, or two configurations of one lock, on the same seeds.",
+           {{"Compare two locks under power loss",
+             "lockstep compare redis-setpx redlock --faults power-loss"},
+            {"Compare two lease lengths",
+             "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults gc-pause"}},
+           bind_compare},
+          {"versus",
+           "Show two locks side by side on one seed",
+           "Runs each lock once, and shows where the results differ.",
+           {{"Save both timelines on one page",
+             "lockstep versus redis-setpx redlock --faults power-loss -o versus"},
+            {"Try a known bug on another lock",
+             "lockstep versus redis-setpx zk-seq --scenario write-after-pause"}},
+           bind_versus},
+          {"envelope",
+           "Find the safe range of two parameters",
+           "Each parameter is a setting, such as the lease length, or the size of a fault, "
+           "such as the length of a pause.",
+           {{"Find the longest safe pause for each lease length",
+             "lockstep envelope redis-setpx --x gc-pause=0..20s --y lease=1s..30s"},
+            {"Combine two faults, and save a chart",
+             "lockstep envelope redis-setpx --x gc-pause=0..20s --y delay=0..5s -o chart"}},
+           bind_envelope},
+          {"matrix",
+           "Show which locks tolerate which faults",
+           "Tests each lock under each targeted fault, and compares the result with the "
+           "expected one.",
+           {{"Test one lock under every fault", "lockstep matrix --locks redis-setpx"},
+            {"Compare two locks, and save an HTML report",
+             "lockstep matrix --locks redlock,zk-seq --faults gc-pause,crash -o matrix"}},
+           bind_matrix},
+          {"libraries",
+           "Test published lock libraries against real servers",
+           "Runs `lockstep test` on each unmodified library. To install a library and its "
+           "server first, run `lockstep libraries --install NAME`.",
+           {{"Test one library under pauses", "lockstep libraries flock --faults pause"},
+            {"Save an HTML report", "lockstep libraries flock --faults client-crash -o report"}},
+           bind_libraries},
+      }};
 }
 
 }  // namespace lockstep::grammar

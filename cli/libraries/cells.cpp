@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
 #include "core/violation.hpp"
 
@@ -44,6 +45,19 @@ reports::LossNotice loss_notification(const Record& record, const Belief& displa
                                                                         : LossNotice::never;
 }
 
+std::set<reports::LossNotice> notices_in(const Record& record) {
+  std::set<reports::LossNotice> notices;
+  for (const Belief& hold : record.beliefs) {
+    if (hold.end != BeliefEnd::run_ended && was_displaced(record, hold))
+      notices.insert(loss_notification(record, hold));
+  }
+  return notices;
+}
+
+bool ends_program(FaultId fault) {
+  return fault == FaultId::client_crash || fault == FaultId::sigterm;
+}
+
 bool is_bug_of_server(std::string_view id) {
   return id == "server-failure" || id == "message-storm" || id == "split-brain";
 }
@@ -63,6 +77,8 @@ TestedCell failed_cell(const FaultColumn& column, const FinishedTest& test,
   const bool is_bug = failure.kind == FindingKind::bug;
   cell.answerable = is_bug ? reports::ResponsibleParty::library : column.party;
   cell.remedy = is_bug ? "a correct lock of this type tolerates this" : column.remedy;
+  if (!is_bug && cell.result == LibraryResult::deadlock)
+    cell.remedy = "give the lock an expiry, or remove it when its holder has died";
   for (std::size_t i = 0; i < test.report.findings.size(); ++i) {
     const reports::TestFinding& finding = test.report.findings[i];
     if (finding.id != failure.id || finding.kind == FindingKind::note) continue;
@@ -105,6 +121,38 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   return worst;
 }
 
+void excuse_stuck_lock(reports::TestReport& report) {
+  constexpr std::string_view stuck = "deadlock";
+  for (const auto& [fault, result] : report.results) {
+    if (result && result->id == stuck && !ends_program(fault)) return;
+  }
+  const auto excuse = [&](auto& failure) {
+    if (failure.id != stuck) return;
+    failure.id = name_of(FaultId::client_crash);
+    failure.kind = FindingKind::risk;
+  };
+  for (reports::TestFinding& finding : report.findings) {
+    if (finding.id == stuck)
+      finding.diagnosis.fix = {.text = "The library does not claim to free it, so you must."};
+    excuse(finding);
+  }
+  for (auto& [summary, failure] : report.failures) excuse(failure);
+  for (auto& [fault, result] : report.results) {
+    if (result) excuse(*result);
+  }
+}
+
+reports::LossNotice earliest_notice(const FinishedTest& test) {
+  std::set<reports::LossNotice> notices;
+  for (const assess::Condition& condition : test.search.planned) {
+    const auto run = test.search.failed_runs.find(std::string(condition.summary));
+    // An injected crash would count as a program that the library has ended in time.
+    if (run != test.search.failed_runs.end() && run->second && !ends_program(condition.id))
+      notices.merge(notices_in(run->second->outcome.record));
+  }
+  return notices.empty() ? reports::LossNotice::not_applicable : *notices.begin();
+}
+
 reports::TestReport without_bugs_of_servers(reports::TestReport report) {
   const auto is_of_server = [](const reports::TestFinding& one) {
     return is_bug_of_server(one.id);
@@ -124,11 +172,8 @@ reports::LibraryCell cell_for_outcome(const Outcome& outcome) {
                         : LibraryResult::excludes;
   const Verdict* const worst = two ? two : lost ? lost : stuck;
   if (worst) cell.sentence = worst->explanation;
-  const Record& record = outcome.record;
-  for (const Belief& hold : record.beliefs) {
-    if (hold.end != BeliefEnd::run_ended && was_displaced(record, hold))
-      cell.notified = std::max(cell.notified, loss_notification(record, hold));
-  }
+  const std::set<reports::LossNotice> notices = notices_in(outcome.record);
+  if (!notices.empty()) cell.notified = *notices.rbegin();
   return cell;
 }
 

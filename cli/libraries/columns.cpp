@@ -14,17 +14,17 @@ const std::vector<FaultColumn>& fault_columns() {
   static const std::vector<FaultColumn> columns{
       {"none", "no-fault", "no fault occurs",
        user, "keep the wait and the work shorter than the lease"},
-      {"pause", "client-pause", "a client is paused", nobody, fence},
+      {"pause", "pause", "a client is paused", nobody, fence},
       {"work", "long-work", "the work takes longer than the lease",
        user, "request a lease that is longer than the work, or renew it during the work"},
-      {"clock", "server-clock-forward", "the server's clock jumps ahead",
+      {"clock", "server-clock-jump", "the server's clock jumps ahead",
        service, slew},
       {"restart", "server-restart", "the server crashes and restarts",
        user, write_through_lock},
-      {"disk", "server-state-loss", "the server restarts with an empty disk",
+      {"disk", "state-loss", "the server restarts with an empty disk",
        service, "use a replicated service"},
-      {"cut", "client-partition", "the holder cannot reach the server", user, fence},
-      {"network", "loss-and-delay", "messages are lost or delayed",
+      {"cut", "partition", "the holder cannot reach the server", user, fence},
+      {"network", "packet-loss", "messages are lost or delayed",
        user, fence},
       {"crash", "client-crash", "a client crashes and restarts", user, fence},
       {"failover", "failover", "a server fails and another takes over",
@@ -44,12 +44,15 @@ const std::vector<FaultColumn>& fault_columns() {
 }
 
 const FaultColumn* find_fault_column(std::string_view word) {
-  // The names in `lockstep list faults`, and the matrix's columns that one column combines.
+  // The names in `lockstep list faults`, and those that the columns had in earlier releases.
+  // clang-format off
   constexpr std::pair<std::string_view, std::string_view> aliases[] = {
-      {"gc-pause", "pause"},         {"process-pause", "pause"}, {"clock-jump", "clock"},
-      {"state-loss", "disk"},        {"partition", "cut"},       {"loss", "network"},
-      {"delay", "network"},          {"power-loss", "failover"}, {"slow-network", "network"},
-      {"loss-with-retry", "network"}};
+      {"gc-pause", "pause"}, {"process-pause", "pause"}, {"client-pause", "pause"},
+      {"clock-jump", "clock"}, {"server-clock-forward", "clock"},
+      {"server-state-loss", "disk"}, {"client-partition", "cut"}, {"power-loss", "failover"},
+      {"loss", "network"}, {"delay", "network"}, {"slow-network", "network"},
+      {"loss-with-retry", "network"}, {"loss-and-delay", "network"}};
+  // clang-format on
   for (const auto& [alias, code] : aliases) {
     if (word == alias) word = code;
   }

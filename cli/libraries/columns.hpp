@@ -10,8 +10,8 @@
 namespace lockstep {
 
 struct FaultColumn {
-  std::string_view code;              // the identifier in JSON and file names: "pause"
-  std::string_view name;              // the name in text: "client-pause"
+  std::string_view code;              // the identifier in JSON and file names: "cut"
+  std::string_view name;              // the name in text: "partition"
   std::string_view heading;           // completes "what happens when"
   reports::ResponsibleParty party{};  // who must handle a risk
   std::string_view remedy{};

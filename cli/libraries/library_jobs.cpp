@@ -90,6 +90,7 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
   scenario.seed = seed;
   fill_defaults(scenario);
   TestJob job = test_job_of(std::move(scenario), library.name);
+  job.measures_margins = true;
   job.selection.is_all = false;
   job.selection.risks.emplace(FaultId::contention);
   return job;

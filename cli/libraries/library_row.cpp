@@ -7,6 +7,7 @@
 #include "cli/assess/test_files.hpp"
 #include "cli/libraries/cells.hpp"
 #include "cli/libraries/files.hpp"
+#include "cli/libraries/row_summary.hpp"
 #include "cli/output/explained_run.hpp"
 #include "formats/text/shell_word.hpp"
 
@@ -37,6 +38,7 @@ FinishedTest LibraryTester::run(TestJob job, const Library& library, const Fault
   if (end_ != Clock::time_point::max()) job.budget = end_ - Clock::now();
   FinishedTest finished = run_test(job, context_.terminal);
   finished.report.can_accept_risks = false;
+  if (library.lifetime == deployment::Lifetime::nothing) excuse_stuck_lock(finished.report);
   // A test with findings stops its search before the end of its budget.
   was_interrupted_ |= finished.code == ExitCode::interrupted || finished.search.was_stopped;
   return finished;
@@ -71,7 +73,7 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
       if (!job) break;
       FinishedTest finished = run(std::move(*job), library, columns_);
       add_cells(library, finished, is_failover, row);
-      row.runs += finished.report.runs;
+      add_to_summary(finished, row);
       if (!worst || status_of(finished.report) < status_of(worst->report))
         worst = std::move(finished);
     }
@@ -88,6 +90,7 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
     if (!ok) return ok;
     test.page = name + "/index.html";
   }
+  row.is_partial = is_over() && row.runs > 0;
   return {};
 }
 

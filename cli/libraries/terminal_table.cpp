@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "reports/assess/library_ranking.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -42,14 +43,28 @@ void print_rows(const LibraryTable& table, Terminal& terminal) {
     }
     std::string status = fmt::format("  {:<8}", status_label_of(*row));
     if (status_of(*row) == reports::TestStatus::bug) status = terminal.paint(status, "1;31");
+    const std::string report = report_of(*row).empty() ? "" : "; see " + report_of(*row);
     print_wrapped(fmt::format("{} {:<{}}", status, reports::printable(row->name), width),
-                  status_width + 1 + width, advice_for(table, *row), terminal);
+                  status_width + 1 + width, advice_for(table, *row) + report, terminal);
   }
+}
+
+void print_recommendations(const LibraryTable& table, Terminal& terminal) {
+  const std::vector<reports::Recommendation> all = recommendations_of(table);
+  if (all.empty() || table.rows.size() == 1) return;
+  terminal.out << "Which library to use\n";
+  for (const reports::Recommendation& one : all) {
+    print_wrapped(
+        " ", 3, fmt::format("{}, {}: {} ({})", one.language, one.store, choice_of(one), one.reason),
+        terminal);
+  }
+  terminal.out << "\n";
 }
 
 }  // namespace
 
 void print_libraries(const LibraryTable& table, Terminal& terminal) {
+  print_recommendations(table, terminal);
   print_rows(table, terminal);
   const std::vector<reports::RiskRemedy> remedies = remedies_of(table);
   if (!remedies.empty()) terminal.out << "\nWhat you must handle yourself\n";

@@ -8,13 +8,15 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/libraries/library_row.hpp"
 #include "cli/libraries/other_version.hpp"
+#include "cli/libraries/resume.hpp"
 #include "cli/libraries/setup.hpp"
+#include "cli/libraries/table_json.hpp"
 #include "cli/libraries/terminal_table.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/program.hpp"
+#include "reports/export/libraries_markdown.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -69,43 +71,16 @@ LibraryTable empty_table(const Libraries& libraries, const FaultColumns& columns
         library->name,       library->title,        found.version,
         library->language(), library->service_name, std::string(lifetime_name(library->lifetime)),
         library->source,     found.missing,         {}};
+    row.purpose = library->purpose;
+    row.outdated = library->outdated;
+    if (table.all_tried && !library->report.empty() && library->reported_version == found.version)
+      row.confirmed_in = fmt::format("docs/bug-reports/{}.md", library->report);
     for (const FaultColumn* column : columns) {
       row.cells.push_back({.fault = std::string(column->code)});
     }
     table.rows.push_back(std::move(row));
   }
   return table;
-}
-
-std::string json_of(const LibraryTable& table) {
-  JsonWriter json;
-  json.object().field("schema_version", 1).field("verb", "libraries");
-  json.field("interrupted", table.interrupted).key("libraries").array();
-  for (const LibraryRow& row : table.rows) {
-    json.object().field("name", row.name).field("title", row.title);
-    json.field("version", row.version).field("language", row.language);
-    json.field("service", row.service).field("ends_with", row.lifetime);
-    json.field("status", name_of(status_of(row))).field("advice", advice_for(table, row));
-    json.field("source", row.source).key("missing").array();
-    for (const std::string& package : row.missing) json.value(package);
-    json.end().key("cells").array();
-    for (const LibraryCell& cell : row.cells) {
-      json.object().field("fault", cell.fault).field("result", name_of(cell.result));
-      json.field("runs", cell.runs);
-      if (cell.runs > 0) json.field("seed", cell.seed).field("again", cell.again);
-      if (cell.notified != reports::LossNotice::not_applicable) {
-        json.field("told", name_of(cell.notified));
-      }
-      if (!cell.sentence.empty()) json.field("sentence", cell.sentence);
-      if (cell.result > LibraryResult::excludes) {
-        json.field("answerable", name_of(cell.answerable)).field("remedy", cell.remedy);
-      }
-      json.end();
-    }
-    json.end().end();
-  }
-  json.end().end();
-  return json.text() + "\n";
 }
 
 std::string command_of(const LibrariesRequest& request) {
@@ -132,29 +107,48 @@ ExitCode code_of(const LibraryTable& table) {
   return exit_code_of(worst.value_or(reports::TestStatus::unknown));
 }
 
-Checked<ExitCode> test_all(const Libraries& libraries, LibraryTable table, LibraryTester& tester,
-                           const std::string& output, const VerbContext& context) {
-  Terminal& terminal = context.terminal;
+Checked<void> save_table(const LibraryTable& table, std::vector<OutputFile> files,
+                         const std::string& output, Terminal& terminal) {
+  files.push_back({"index.html", libraries_page(table)});
+  files.push_back({"libraries.json", libraries_json(table)});
+  files.push_back({"libraries.md", libraries_markdown(table)});
+  return write_output(output, files, terminal);
+}
+
+/// With --resume, each finished row is saved at once, so that even a killed process keeps it.
+Checked<void> fill_rows(const Libraries& libraries, const LibrariesRequest& request,
+                        LibraryTable& table, LibraryTester& tester, Terminal& terminal) {
+  if (request.resume) tester.files() = restore_rows(libraries, request, table);
+  table.interrupted = true;
   for (std::size_t i = 0; i < libraries.size() && !tester.is_over(); ++i) {
     LibraryRow& row = table.rows[i];
-    if (!row.missing.empty()) continue;
-    if (const Checked<void> ok = tester.test(*libraries[i], row); !ok) return complain(ok.error());
+    if (!row.missing.empty() || !row.inputs.empty()) continue;
+    const std::string inputs = inputs_of(*libraries[i], row, request);
+    Checked<void> ok = tester.test(*libraries[i], row);
+    if (!tester.is_over()) row.inputs = inputs;
+    if (ok && request.resume) ok = save_table(table, tester.files(), request.output, terminal);
+    if (!ok) return ok;
     if (terminal.quiet || libraries.size() == 1) continue;
     terminal.err << fmt::format("{} of {}: {} {}\n", i + 1, libraries.size(), status_label_of(row),
                                 reports::printable(row.name));
   }
   table.interrupted = tester.is_over();
+  return {};
+}
+
+Checked<ExitCode> test_all(const Libraries& libraries, const LibrariesRequest& request,
+                           LibraryTable table, LibraryTester& tester, const VerbContext& context) {
+  Terminal& terminal = context.terminal;
+  if (const Checked<void> ok = fill_rows(libraries, request, table, tester, terminal); !ok)
+    return complain(ok.error());
   if (context.json) {
-    terminal.out << json_of(table);
+    terminal.out << libraries_json(table);
   } else {
     print_libraries(table, terminal);
   }
+  const std::string& output = request.output;
   if (output.empty()) return code_of(table);
-  std::vector<OutputFile>& files = tester.files();
-  files.push_back({"index.html", libraries_page(table)});
-  files.push_back({"libraries.json", json_of(table)});
-  files.push_back({"libraries.md", libraries_markdown(table)});
-  if (const Checked<void> ok = write_output(output, files, terminal); !ok)
+  if (const Checked<void> ok = save_table(table, tester.files(), output, terminal); !ok)
     return complain(ok.error());
   if (!terminal.quiet)
     terminal.err << "Saved to " << reports::printable(output) << ": open index.html\n";
@@ -197,7 +191,7 @@ Checked<ExitCode> install_and_list(const Libraries& libraries, const LibrariesRe
   const LibraryTable table = empty_table(libraries, {});
   const auto ready =
       std::ranges::count_if(table.rows, [](const LibraryRow& row) { return row.missing.empty(); });
-  context.terminal.out << (context.json ? json_of(table)
+  context.terminal.out << (context.json ? libraries_json(table)
                                         : fmt::format("Installed {} of {}. Next: {}\n", ready,
                                                       table.rows.size(), command_of(request)));
   return ready == std::ssize(table.rows) ? ExitCode::met : ExitCode::undecided;
@@ -207,6 +201,10 @@ Checked<ExitCode> install_and_list(const Libraries& libraries, const LibrariesRe
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
   deployment::add_deployment_lock();  // Tests with several servers need it.
+  if (request.resume && request.output.empty()) {
+    return wrong_usage("--resume needs an output directory", "--resume",
+                       "add -o DIR, and use the same directory each time");
+  }
   const auto is_column = [](const std::string& name) { return find_fault_column(name) != nullptr; };
   const auto columns = select_by_name(
       fault_columns(), find_fault_column,
@@ -244,7 +242,7 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
   const bool is_one_test = request.runs == 1 && request.output.empty() && !context.json &&
                            libraries->size() == 1 && columns->size() == 1 &&
                            table.rows.front().missing.empty();
-  if (!is_one_test) return test_all(*libraries, std::move(table), tester, request.output, context);
+  if (!is_one_test) return test_all(*libraries, request, std::move(table), tester, context);
   if (const std::optional<ExitCode> code = tester.print_test(*libraries->front())) return *code;
   print_libraries(table, context.terminal);
   return code_of(table);

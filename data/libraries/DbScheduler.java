@@ -3,6 +3,7 @@
 // Service: postgres
 // Source:  https://github.com/kagkarlsson/db-scheduler
 // Claims:  renewed lease
+// Purpose: scheduler
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.FixedDelay;

@@ -3,7 +3,8 @@
 // Service: postgres
 // Source:  https://github.com/quartz-scheduler/quartz
 // Claims:  session
-// Report:  quartz
+// Purpose: scheduler
+// Report:  quartz 2.5.2
 import java.io.StringReader;
 import java.util.Properties;
 import org.postgresql.ds.PGSimpleDataSource;

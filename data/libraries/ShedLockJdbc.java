@@ -3,6 +3,7 @@
 // Service: postgres
 // Source:  https://github.com/lukas-krecan/ShedLock
 // Claims:  lease
+// Purpose: for scheduled jobs
 import com.zaxxer.hikari.HikariDataSource;
 import java.time.Duration;
 import java.time.Instant;

@@ -45,8 +45,12 @@ class Worker {
     System.out.println("{\"holds\": \"job\"" + fence + "}");
     try {
       long count = Long.parseLong(ask("GET", null));
-      Thread.sleep(work);
-      if (!isHeld.getAsBoolean()) throw new IllegalStateException("the lock is no longer held");
+      // Lockstep expects a renewing holder to notice a loss within a lease, so long work checks often.
+      int steps = work > 10000 ? 3 : 1;
+      for (int step = 0; step < steps; ++step) {
+        Thread.sleep(work / steps);
+        if (!isHeld.getAsBoolean()) throw new IllegalStateException("the lock is no longer held");
+      }
       ask("PUT", Long.toString(count + 1));
     } catch (Exception error) {
       say("lost");  // before the caller releases the lock

@@ -3,6 +3,7 @@
 // Service: redis
 // Source:  https://github.com/taskforcesh/bullmq
 // Claims:  renewed lease
+// Purpose: job queue
 import { Queue, Worker } from "bullmq";
 import { changeUnlessAborted, lost } from "./worker.mjs";
 

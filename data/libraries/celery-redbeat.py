@@ -3,6 +3,7 @@
 # Service: redis
 # Source:  https://github.com/sibson/redbeat
 # Claims:  lease
+# Purpose: scheduler
 from celery import Celery
 
 from worker import change

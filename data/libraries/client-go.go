@@ -3,7 +3,7 @@
 // Service: kubernetes
 // Source:  https://github.com/kubernetes/client-go/tree/v0.37.2/tools/leaderelection
 // Claims:  renewed lease
-// Report:  client-go
+// Report:  client-go 0.37.2
 // Outdated: 0.38 needs Go 1.27
 package main
 

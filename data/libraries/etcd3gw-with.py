@@ -3,7 +3,7 @@
 # Service: etcd
 # Source:  https://opendev.org/openstack/etcd3gw
 # Claims:  lease
-# Report:  etcd3gw
+# Report:  etcd3gw 2.8.0
 from etcd3gw.client import Etcd3Client
 
 from worker import change, repeat

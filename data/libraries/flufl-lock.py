@@ -3,7 +3,7 @@
 # Service: none
 # Source:  https://gitlab.com/warsaw/flufl.lock
 # Claims:  lease
-# Report:  flufl-lock
+# Report:  flufl-lock 10.0.0
 from flufl.lock import Lock
 
 from worker import change, repeat

@@ -1,5 +1,5 @@
 # Library: lockfile
-# Install: pypi lockfile==0.12.2
+# Install: debian python3-lockfile
 # Service: none
 # Source:  https://github.com/openstack-archive/pylockfile
 # Claims:  nothing

@@ -3,7 +3,7 @@
 // Service: none
 // Source:  https://github.com/moxystudio/node-proper-lockfile
 // Claims:  renewed lease
-// Report:  proper-lockfile
+// Report:  proper-lockfile 4.1.2
 import lockfile from "proper-lockfile";
 import { changeUnlessAborted, repeat } from "./worker.mjs";
 

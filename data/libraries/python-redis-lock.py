@@ -3,7 +3,7 @@
 # Service: redis
 # Source:  https://github.com/ionelmc/python-redis-lock
 # Claims:  renewed lease
-# Report:  python-redis-lock
+# Report:  python-redis-lock 4.0.1
 import redis_lock
 from redis import Redis
 

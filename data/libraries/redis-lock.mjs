@@ -4,7 +4,7 @@
 // Source:  https://github.com/errorception/redis-lock
 // Claims:  lease
 // Known:   https://github.com/errorception/redis-lock/issues/29
-// Report:  redis-lock
+// Report:  redis-lock 1.0.0
 import { createClient } from "redis4";
 import locks from "redis-lock";
 import { change, repeat } from "./worker.mjs";

@@ -4,7 +4,7 @@
 // Servers: 5
 // Source:  https://github.com/sesamecare/redlock
 // Claims:  renewed lease
-// Report:  sesamecare-redlock
+// Report:  sesamecare-redlock 1.4.0
 import { Redlock } from "@sesamecare-oss/redlock";
 import Redis from "ioredis";
 import { changeUnlessAborted, redisUrls, repeat } from "./worker.mjs";

@@ -5,7 +5,7 @@
 // Source:  https://github.com/mike-marcacci/node-redlock/tree/v5.0.0-beta.2
 // Claims:  renewed lease
 // Known:   https://github.com/mike-marcacci/node-redlock/issues/283 https://github.com/mike-marcacci/node-redlock/issues/313
-// Report:  redlock
+// Report:  redlock 5.0.0-beta.2
 import Redis from "ioredis";
 import Redlock from "redlock5";
 import { changeUnlessAborted, redisUrls, repeat } from "./worker.mjs";

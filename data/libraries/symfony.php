@@ -4,7 +4,7 @@
 // Service: redis
 // Source:  https://github.com/symfony/lock/tree/v5.4.53
 // Claims:  lease
-// Report:  symfony-lock
+// Report:  symfony-lock 5.4.53
 // Outdated: Debian 12's version
 require 'Symfony/Component/Lock/autoload.php';
 require 'worker.php';

@@ -2,6 +2,8 @@
 import { request } from "node:http";
 
 const work = 1000 * Number(process.argv[2] ?? 2);
+// Lockstep expects a renewing holder to notice a loss within a lease, so long work checks often.
+const steps = work > 10000 ? 3 : 1;
 
 /** @param {number} milliseconds */
 export const sleep = (milliseconds) => new Promise((done) => setTimeout(done, milliseconds));
@@ -43,8 +45,10 @@ export async function change(isHeld = () => true, token = undefined) {
   console.log(token === undefined ? '{"holds": "job"}' : `{"holds": "job", "token": ${token}}`);
   try {
     const count = await ask("GET");
-    await sleep(work);
-    if (!isHeld()) throw new Error("the lock is no longer held");
+    for (let step = 0; step < steps; ++step) {
+      await sleep(work / steps);
+      if (!isHeld()) throw new Error("the lock is no longer held");
+    }
     await ask("PUT", count + 1);
   } catch (error) {
     lost(error); // before the caller releases the lock

@@ -6,6 +6,8 @@ import time
 from typing import Callable
 
 work = float(sys.argv[1]) if len(sys.argv) > 1 else 2.0
+# Lockstep expects a renewing holder to notice a loss within a lease, so long work checks often.
+steps = 3 if work > 10 else 1
 
 
 def ask(method: str, body: str = "") -> str:
@@ -26,9 +28,10 @@ def change(is_held: Callable[[], object] = lambda: True, token: int | None = Non
     print(json.dumps({"holds": "job", **fence}), flush=True)
     try:
         count = int(ask("GET"))
-        time.sleep(work)
-        if not is_held():
-            raise RuntimeError("the lock is no longer held")
+        for _ in range(steps):
+            time.sleep(work / steps)
+            if not is_held():
+                raise RuntimeError("the lock is no longer held")
         ask("PUT", str(count + 1))
     except Exception as error:
         lost(error)  # before the caller releases the lock

@@ -288,6 +288,14 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
   library.servers = servers.front() - '0';
   library.jars = words_of_line(header_field(text, "Jars").value_or(""));
   library.known = words_of_line(header_field(text, "Known").value_or(""));
+  library.purpose = header_field(text, "Purpose").value_or("");
+  library.outdated = header_field(text, "Outdated").value_or("");
+  if (const std::optional<std::string> report = header_field(text, "Report")) {
+    const std::vector<std::string> words = words_of_line(*report);
+    if (words.size() != 2) return invalid("\"Report:\" must have the form NAME VERSION");
+    library.report = words[0];
+    library.reported_version = words[1];
+  }
   return library;
 }
 

@@ -43,6 +43,11 @@ struct Library {
   /// packages, so two programs can use different versions of one dependency.
   std::string registry{};
   std::vector<std::string> packages{};  // from `registry`, with their versions: "pottery==3.0.1"
+  std::string purpose{};                // "scheduler"; empty for a general lock
+  std::string outdated{};               // why the tested version is not the current release
+  /// The name of a file in docs/bug-reports/, and the version in which its bug was confirmed.
+  std::string report{};
+  std::string reported_version{};
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
-#include "core/sorting.hpp"
+#include "reports/assess/margin_text.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -28,15 +30,32 @@ bool has_passed(const LibraryCell& cell) {
   return cell.result == LibraryResult::excludes;
 }
 
-std::string bug_advice(const LibraryTable& table, const LibraryRow& row) {
+bool has_test(const LibraryRow& row, TestStatus status) {
+  return std::ranges::count(row.tests, status, &LibraryTest::status) > 0;
+}
+
+bool showed_bug(const LibraryRow& row) {
+  return has_test(row, TestStatus::bug) || std::ranges::any_of(row.cells, is_library_bug);
+}
+
+std::string bug_advice(const LibraryRow& row) {
+  if (!showed_bug(row)) return "it has a confirmed bug that this test does not show";
   const auto test = std::ranges::find(row.tests, TestStatus::bug, &LibraryTest::status);
   const std::string what = test == row.tests.end() ? "it fails" : test->summary;
-  const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
-  const std::string faults = faults_where(table, row, is_library_bug);
+  const std::vector<std::string>& faults = row.faults_with_bugs;
   // Such a library also fails under most faults, for the same reason.
-  if (faults.empty() || (no_fault != row.cells.end() && is_library_bug(*no_fault)))
-    return what + " (no-fault)";
-  return fmt::format("{} ({})", what, faults);
+  if (faults.empty() || std::ranges::count(faults, name_of(FaultId::contention)) > 0)
+    return what + " (without faults)";
+  return fmt::format("{} ({})", what, fmt::join(faults, ", "));
+}
+
+std::string risk_advice(const LibraryRow& row) {
+  std::vector<std::string> risks;
+  for (const LibraryRisk& risk : row.risks) {
+    const std::string margin = margin_of(risk);
+    risks.push_back(margin.empty() ? risk.name : risk.name + " over " + margin);
+  }
+  return fmt::format("handle {}", fmt::join(risks, ", "));
 }
 
 }  // namespace
@@ -79,23 +98,25 @@ bool is_worse(const LibraryCell& a, const LibraryCell& b) {
   return rank(a) > rank(b);
 }
 
+std::string margin_of(const LibraryRisk& risk) {
+  const FaultScale* const scale = scale_of(risk.name);
+  return scale == nullptr || risk.margin == 0 ? "" : size_text(*scale, risk.margin);
+}
+
 TestStatus status_of(const LibraryRow& row) {
-  const auto has_test = [&](TestStatus status) {
-    return std::ranges::count(row.tests, status, &LibraryTest::status) > 0;
-  };
-  if (has_test(TestStatus::bug) || std::ranges::any_of(row.cells, is_library_bug))
-    return TestStatus::bug;
-  if (has_test(TestStatus::risk) || std::ranges::any_of(row.cells, is_failure))
+  if (showed_bug(row) || !report_of(row).empty()) return TestStatus::bug;
+  if (has_test(row, TestStatus::risk) || std::ranges::any_of(row.cells, is_failure))
     return TestStatus::risk;
-  return std::ranges::any_of(row.cells, has_passed) && !has_test(TestStatus::unknown) &&
-                 std::ranges::none_of(row.cells, is_undecided)
+  return std::ranges::any_of(row.cells, has_passed) && !has_test(row, TestStatus::unknown) &&
+                 std::ranges::none_of(row.cells, is_undecided) && !row.is_partial
              ? TestStatus::pass
              : TestStatus::unknown;
 }
 
-std::string_view status_label_of(const LibraryRow& row) {
+std::string status_label_of(const LibraryRow& row) {
   constexpr std::string_view labels[] = {"BUG", "RISK", "PASS", "UNKNOWN"};
-  return labels[static_cast<std::size_t>(status_of(row))];
+  return fmt::format("{}{}", labels[static_cast<std::size_t>(status_of(row))],
+                     row.is_partial ? ", partial" : "");
 }
 
 std::string store_of(const LibraryRow& row) {
@@ -106,12 +127,36 @@ std::string title_of(const LibraryRow& row) {
   return row.version.empty() ? row.title : row.title + " " + row.version;
 }
 
+std::string_view renewal_of(const LibraryRow& row) {
+  if (row.lifetime == "lease") return "not automatic";
+  return row.lifetime == "renewed lease" || row.lifetime == "session" ? "automatic" : "no lease";
+}
+
+std::string_view tokens_of(const LibraryRow& row) {
+  if (row.runs == 0) return "";
+  return row.has_tokens ? "yes" : "no";
+}
+
+std::string blocked_time_of(const LibraryRow& row) {
+  return row.blocked_by_crash ? format_rounded(*row.blocked_by_crash) : "";
+}
+
+std::string report_of(const LibraryRow& row) {
+  return row.runs > 0 ? row.confirmed_in : "";
+}
+
+std::string remarks_on(const LibraryRow& row) {
+  const bool has_both = !row.purpose.empty() && !row.outdated.empty();
+  return row.purpose + (has_both ? "; " : "") +
+         (row.outdated.empty() ? "" : "outdated: " + row.outdated);
+}
+
 std::string advice_for(const LibraryTable& table, const LibraryRow& row) {
   if (!row.missing.empty()) return "not run: it needs " + listed(row.missing);
   const auto unknown = std::ranges::find(row.tests, TestStatus::unknown, &LibraryTest::status);
   const std::string open = faults_where(table, row, is_undecided);
   switch (status_of(row)) {
-    case TestStatus::bug: return bug_advice(table, row);
+    case TestStatus::bug: return bug_advice(row);
     case TestStatus::pass: return "passed " + faults_where(table, row, has_passed);
     case TestStatus::unknown:
       if (const auto cell = std::ranges::find_if(row.cells, is_undecided); cell != row.cells.end())
@@ -121,38 +166,22 @@ std::string advice_for(const LibraryTable& table, const LibraryRow& row) {
                                : "not run: no selected fault applies to it";
     case TestStatus::risk: break;
   }
-  const std::string risks = faults_where(table, row, is_failure);
-  return "handle " + (risks.empty() ? "the risk that occurs without faults" : risks) +
-         (open.empty() ? "" : "; unknown: " + open);
-}
-
-std::vector<const LibraryRow*> ranked_rows(const LibraryTable& table) {
-  std::vector<const LibraryRow*> rows;
-  rows.reserve(table.rows.size());
-  for (const LibraryRow& row : table.rows) rows.push_back(&row);
-  sort_stably_by(rows, [](const LibraryRow* row) {
-    const TestStatus status = status_of(*row);
-    // A fault with an unknown result must not make a library look safer.
-    return std::tuple(store_of(*row), status == TestStatus::unknown, status == TestStatus::bug,
-                      std::ranges::count_if(row->cells, is_failure) +
-                          std::ranges::count_if(row->cells, is_undecided));
-  });
-  return rows;
+  return risk_advice(row) + (open.empty() ? "" : "; unknown: " + open);
 }
 
 std::vector<RiskRemedy> remedies_of(const LibraryTable& table) {
   std::vector<RiskRemedy> remedies;
-  for (std::size_t i = 0; i < table.columns.size(); ++i) {
-    const auto has_risk = [i](const LibraryRow& row) {
-      return status_of(row) == TestStatus::risk && is_failure(row.cells[i]);
-    };
-    if (std::ranges::none_of(table.rows, has_risk)) continue;
-    const LibraryColumn& column = table.columns[i];
-    const auto same = std::ranges::find(remedies, column.remedy, &RiskRemedy::remedy);
-    if (same == remedies.end()) {
-      remedies.push_back({column.name, column.remedy});
-    } else {
-      same->faults += ", " + column.name;
+  std::set<std::pair<std::string, std::string>> listed_already;
+  for (const LibraryRow& row : table.rows) {
+    if (status_of(row) != TestStatus::risk) continue;
+    for (const LibraryRisk& risk : row.risks) {
+      if (!listed_already.emplace(risk.name, risk.remedy).second) continue;
+      const auto same = std::ranges::find(remedies, risk.remedy, &RiskRemedy::remedy);
+      if (same == remedies.end()) {
+        remedies.push_back({risk.name, risk.remedy});
+      } else {
+        same->faults += ", " + risk.name;
+      }
     }
   }
   return remedies;

@@ -2,6 +2,7 @@
 // The results of published lock libraries: which to use, and what its user must still handle.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +54,15 @@ struct LibraryTest {
   std::string page{};  // empty if none was saved
 };
 
+/// A risk of `lockstep test`, which the library's user must handle.
+struct LibraryRisk {
+  std::string name;         // "pause"
+  std::int64_t margin = 0;  // as Margin::safe; zero if there is none
+  std::string remedy{};
+};
+/// "7.9 s"; empty without a margin.
+std::string margin_of(const LibraryRisk& risk);
+
 struct LibraryRow {
   std::string name;
   std::string title;
@@ -65,12 +75,24 @@ struct LibraryRow {
   std::vector<LibraryCell> cells;  // in the order of the columns
   std::vector<LibraryTest> tests{};
   std::uint64_t runs = 0;
+  std::string purpose{};   // empty for a general lock
+  std::string outdated{};  // why the version is not the current release
+  /// The report of a bug of this version that was confirmed on real processes. It is set only if
+  /// all faults are tested, because it makes the row a BUG.
+  std::string confirmed_in{};
+  std::vector<LibraryRisk> risks{};
+  std::vector<std::string> faults_with_bugs{};
+  bool has_tokens = false;                         // its program reported fencing tokens
+  LossNotice notice = LossNotice::not_applicable;  // the earliest that a stale holder got
+  std::optional<Duration> blocked_by_crash{};
+  bool is_partial = false;  // A time limit or an interrupt ended its tests.
+  std::string inputs{};     // a digest of all that decides its results; empty until it is finished
 };
 
 struct LibraryColumn {
-  std::string code;      // "pause"
-  std::string heading;   // "a client is paused"
-  std::string name{};    // "client-pause"
+  std::string code;      // "cut"
+  std::string heading;   // "the holder cannot reach the server"
+  std::string name{};    // "partition"
   std::string remedy{};  // for a risk
 };
 
@@ -88,19 +110,27 @@ bool is_library_bug(const LibraryCell& cell);
 bool is_worse(const LibraryCell& a, const LibraryCell& b);
 
 TestStatus status_of(const LibraryRow& row);
-/// "BUG", "RISK", "PASS" or "UNKNOWN".
-std::string_view status_label_of(const LibraryRow& row);
+/// "BUG", "RISK", "PASS" or "UNKNOWN", and whether it is partial.
+std::string status_label_of(const LibraryRow& row);
 /// "redis", or "files".
 std::string store_of(const LibraryRow& row);
 /// The title and the version.
 std::string title_of(const LibraryRow& row);
+/// "automatic", "not automatic" or "no lease".
+std::string_view renewal_of(const LibraryRow& row);
+/// Whether it has fencing tokens: "yes" or "no". Empty if it has not run.
+std::string_view tokens_of(const LibraryRow& row);
+/// How long the lock stayed taken after its holder's crash; empty if no run showed that.
+std::string blocked_time_of(const LibraryRow& row);
+/// The report of its confirmed bug; empty if it has none, or has not run.
+std::string report_of(const LibraryRow& row);
+/// Its purpose, and why its version is old; often empty.
+std::string remarks_on(const LibraryRow& row);
 /// The library's bug, the faults that its user must handle, or why it has no result.
 std::string advice_for(const LibraryTable& table, const LibraryRow& row);
-/// Ordered by store. Within a store, those without bugs and with the fewest risks come first.
-std::vector<const LibraryRow*> ranked_rows(const LibraryTable& table);
 
 struct RiskRemedy {
-  std::string faults;  // "client-pause, failover"
+  std::string faults;  // "pause, failover"
   std::string remedy;
 };
 /// For the risks of the libraries that have no bug.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/assess/library_ranking.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
@@ -63,6 +64,12 @@ std::vector<TemplateData> stores_of(const LibraryTable& table) {
                     {"title", title_of(row)},
                     {"language", row.language},
                     {"status", status_label_of(row)},
+                    {"remarks", remarks_on(row)},
+                    {"confirmed_in", report_of(row)},
+                    {"renewal", renewal_of(row)},
+                    {"tokens", tokens_of(row)},
+                    {"notice", name_of(row.notice)},
+                    {"blocked", blocked_time_of(row)},
                     {"advice", advice_for(table, row)},
                     {"cells", cells}});
     if (at + 1 < ranked.size() && store_of(*ranked[at + 1]) == store_of(row)) continue;
@@ -150,11 +157,15 @@ std::string summary_of(const LibraryTable& table) {
       table.interrupted ? " Testing stopped early, so some cells were not run." : "");
 }
 
-/// The latest that a stale holder learned of its loss.
-LossNotice worst_notice(const LibraryRow& row) {
-  LossNotice worst = LossNotice::not_applicable;
-  for (const LibraryCell& cell : row.cells) worst = std::max(worst, cell.notified);
-  return worst;
+std::vector<TemplateData> choices_of(const LibraryTable& table) {
+  std::vector<TemplateData> choices;
+  for (const Recommendation& one : recommendations_of(table)) {
+    choices.push_back({{"language", one.language},
+                       {"store", one.store},
+                       {"choice", choice_of(one)},
+                       {"reason", one.reason}});
+  }
+  return choices;
 }
 
 }  // namespace
@@ -167,6 +178,7 @@ std::string libraries_page(const LibraryTable& table) {
   std::vector<TemplateData> remedies;
   for (const RiskRemedy& one : remedies_of(table))
     remedies.push_back({{"faults", one.faults}, {"remedy", one.remedy}});
+  const std::vector<TemplateData> choices = choices_of(table);
   return render_page(embedded::libraries_html, "Lock libraries under faults", PagePolicy::nothing,
                      {{"style", embedded::matrix_css},
                       {"summary", summary_of(table)},
@@ -174,22 +186,12 @@ std::string libraries_page(const LibraryTable& table) {
                       {"command", table.command},
                       {"headings", column_headings},
                       {"width", table.columns.size() + 1},
+                      {"has_choices", !choices.empty()},
+                      {"choices", choices},
                       {"stores", stores_of(table)},
                       {"has_remedies", !remedies.empty()},
                       {"remedies", remedies},
                       {"libraries", libraries}});
-}
-
-std::string libraries_markdown(const LibraryTable& table) {
-  std::string text =
-      "| Store | Library | Language | Result | Details | Notice |\n|---|---|---|---|---|---|\n";
-  for (const LibraryRow* row : ranked_rows(table)) {
-    text +=
-        fmt::format("| {} | [{}]({}) | {} | {} | {} | {} |\n", in_markdown(store_of(*row)),
-                    in_markdown(title_of(*row)), row->source, row->language, status_label_of(*row),
-                    in_markdown(advice_for(table, *row)), name_of(worst_notice(*row)));
-  }
-  return text;
 }
 
 }  // namespace lockstep::reports

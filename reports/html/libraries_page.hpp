@@ -1,5 +1,5 @@
 #pragma once
-// The results of published lock libraries, as an HTML page or a Markdown table.
+// The results of published lock libraries as an HTML page.
 
 #include <string>
 
@@ -9,6 +9,5 @@ namespace lockstep::reports {
 
 /// Returns a self-contained HTML file.
 std::string libraries_page(const LibraryTable& table);
-std::string libraries_markdown(const LibraryTable& table);
 
 }  // namespace lockstep::reports

@@ -26,10 +26,10 @@ if grep 'seccomp=' doctor.txt && [ "${LOCKSTEP_REQUIRE_PROGRAMS:-0}" = 0 ]; then
 fi
 mkdir libraries # A project's unrelated directory must not hide the test programs.
 code=0
-"$lockstep" libraries redis-py --faults no-fault,gc-pause --runs 1 >table.txt || code=$?
+"$lockstep" libraries flock --faults no-fault,gc-pause --runs 1 >table.txt || code=$?
 cat table.txt
-test $code = 1
-grep -E '^  RISK +redis-py +handle client-pause$' table.txt
+test $code = 0
+grep -E '^  PASS +flock +passed no-fault, pause$' table.txt
 # The run above needed all of its packages, so this downloads nothing.
-"$lockstep" libraries --install redis-py | grep 'Installed 1 of 1'
+"$lockstep" libraries --install flock | grep 'Installed 1 of 1'
 test "$(find "$prefix/share/lockstep")" = "$before"

@@ -21,6 +21,8 @@ using testing::StartsWith;
 using Json = nlohmann::json;
 
 const std::string folder = std::string(LOCKSTEP_SOURCE_DIR) + "/data/libraries";
+/// It has the manual's example, which needs only Debian's redis-py.
+const std::string example = std::string(LOCKSTEP_SOURCE_DIR) + "/tests/cli/libraries/programs";
 
 class Libraries : public ScratchFolder {
  protected:
@@ -42,7 +44,7 @@ class Libraries : public ScratchFolder {
   }
 
   static std::string missing(const std::string& name) {
-    const auto all = deployment::load_libraries(folder);
+    const auto all = deployment::load_libraries(name == "redis-py" ? example : folder);
     for (const deployment::Library& library : *all) {
       const auto lacking = deployment::installed(library).missing;
       if (library.name == name && !lacking.empty()) return lacking.front();
@@ -113,15 +115,17 @@ TEST_F(Libraries, OldCodesAndFaultNamesSelectTheSameColumns) {
   EXPECT_THAT(cells, testing::ElementsAre(testing::Key("cut"), testing::Key("pause")));
   EXPECT_EQ(cells_of("absent", "gc-pause,partition", path("")), cells);
   EXPECT_EQ(cells_of("absent", "client-pause,client-partition", path("")), cells);
+  EXPECT_EQ(cells_of("absent", "server-clock-forward,server-state-loss,loss-and-delay", path("")),
+            cells_of("absent", "server-clock-jump,state-loss,packet-loss", path("")));
   const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", "redis-error"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("no-fault, client-pause"));
+  EXPECT_THAT(ran.err, HasSubstr("no-fault, pause"));
 }
 
 TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
   NEEDS("redis-py");
   const std::string output = programs::result_in_container([] {
-    const Ran ran = lockstep_with({"libraries", "redis-py", "--in", folder});
+    const Ran ran = lockstep_with({"libraries", "redis-py", "--in", example});
     return std::to_string(static_cast<int>(ran.code)) + "\n" + ran.out + ran.err;
   });
   EXPECT_THAT(output, StartsWith(std::to_string(static_cast<int>(ExitCode::undecided)) + "\n"));
@@ -131,7 +135,7 @@ TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
 
 TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
   NEEDS("redis-py");
-  auto cells = cells_of("redis-py", "none,pause");
+  auto cells = cells_of("redis-py", "none,pause", example);
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
   EXPECT_EQ(cells["pause"]["result"], "update lost") << cells["pause"];
   EXPECT_EQ(cells["pause"]["told"], "late");
@@ -139,7 +143,7 @@ TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
 
 TEST_F(Libraries, ALockOnOneServerIsLostWithItsDisk) {
   NEEDS("redis-py");
-  auto cells = cells_of("redis-py", "restart,disk");
+  auto cells = cells_of("redis-py", "restart,disk", example);
   EXPECT_EQ(cells["restart"]["result"], "excludes") << cells["restart"];
   EXPECT_EQ(cells["disk"]["result"], "update lost") << cells["disk"];
 }
@@ -150,12 +154,22 @@ TEST_F(Libraries, ALeaseThatIsRenewedOutlastsItsWork) {
   EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
 }
 
-TEST_F(Libraries, ALockThatSurvivesItsHoldersCrashIsStuck) {
+TEST_F(Libraries, AStuckLockIsNoBugOfALibraryThatClaimsNoRecovery) {
   NEEDS("lockfile-py");
   auto cells = cells_of("lockfile-py", "none,crash");
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
   EXPECT_EQ(cells["crash"]["result"], "stands still") << cells["crash"];
-  EXPECT_EQ(cells["crash"]["answerable"], "In the hands of the library");
+  EXPECT_EQ(cells["crash"]["answerable"], "In the hands of its user");
+  EXPECT_THAT(cells["crash"].value("remedy", ""), HasSubstr("give the lock an expiry"));
+}
+
+TEST_F(Libraries, AStuckLockIsABugOfALibraryThatClaimsRecovery) {
+  NEEDS("lockfile-py");
+  std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  std::string program = content(folder + "/lockfile-py.py");
+  file("mine.py", program.replace(program.find("nothing"), 7, "process"));
+  EXPECT_EQ(cells_of("mine", "crash", path(""))["crash"]["answerable"],
+            "In the hands of the library");
 }
 
 TEST_F(Libraries, CrashesBetweenTheServersOfARedlockShowThatItsWaitersBlockEachOther) {
@@ -174,7 +188,8 @@ TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
     const Ran ran = lockstep_with(words);
     EXPECT_EQ(ran.code, ExitCode::violation) << name << "\n" << ran.out << ran.err;
     EXPECT_THAT(ran.out, AnyOf(HasSubstr("two clients thought they held the lock"),
-                               HasSubstr("<- two holders"), HasSubstr("the lock was stuck")))
+                               HasSubstr("<- two holders"), HasSubstr("the lock was stuck"),
+                               HasSubstr("<- still held")))
         << name;
   }
 }
@@ -186,15 +201,32 @@ std::string file_of_the_manual(const std::string& page) {
   return page.substr(from, page.find("```", from) - from);
 }
 
-TEST_F(Libraries, OneFileAddsALibrary) {
+TEST_F(Libraries, TheManualsExampleIsTheTestedProgram) {
+  EXPECT_EQ(file_of_the_manual(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md")),
+            content(example + "/redis-py.py"));
+}
+
+TEST_F(Libraries, ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
   NEEDS("redis-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  std::string program = content(example + "/redis-py.py");
+  const std::string plain = ":\n        change()";
+  file("mine.py", program.replace(program.find(plain), plain.size(),
+                                  " as lock:\n        change(lock.owned, client.incr('token'))"));
+  const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", "work", "--json"});
+  const Json row = Json::parse(ran.out)["libraries"][0];
+  EXPECT_EQ(row["loss_notice"], "in time") << row;
+  EXPECT_EQ(row["fencing_tokens"], true);
+}
+
+TEST_F(Libraries, ASlowReplyToACheckOfTheLockIsNoLongWork) {
+  NEEDS("redis-py");
+  std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  std::string program = content(example + "/redis-py.py");
+  const std::string plain = ":\n        change()";
   file("mine.py",
-       file_of_the_manual(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md")));
-  auto cells = cells_of("mine", "none,work", path(""));
-  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
-  EXPECT_EQ(cells["work"]["result"], "update lost") << cells["work"];
-  EXPECT_EQ(cells["work"]["told"], "late");
+       program.replace(program.find(plain), plain.size(), " as lock:\n        change(lock.owned)"));
+  EXPECT_EQ(cells_of("mine", "work", path(""))["work"]["result"], "two held");
 }
 
 TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
@@ -251,9 +283,9 @@ TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {
 }
 
 TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
-  NEEDS("flock");
-  const Ran ran = lockstep_with({"libraries", "flock", "redis-py", "--in", folder, "--faults",
-                                 "work", "--runs", "1", "-q", "-o", path("out")});
+  NEEDS("redis-py");
+  const Ran ran = lockstep_with({"libraries", "redis-py", "--in", example, "--faults", "work",
+                                 "--runs", "1", "-q", "-o", path("out")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   const std::string page = content(path("out/index.html"));
   EXPECT_THAT(page, HasSubstr("Lock libraries under faults"));
@@ -261,7 +293,43 @@ TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
   EXPECT_THAT(content(path("out/redis-py/test.json")), HasSubstr("long-work"));
   EXPECT_THAT(page, HasSubstr("href=\"cell.redis-py.work.html\""));
   EXPECT_THAT(content(path("out") + "/" + "libraries.md"),
-              HasSubstr("| RISK | handle long-work | late |"));
+              testing::ContainsRegex("RISK . not automatic . no . late .*handle long-work over"));
+}
+
+TEST_F(Libraries, ResumeKeepsAFinishedRowUntilItsProgramChanges) {
+  NEEDS("lockfile-py");
+  std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  const std::string program = content(folder + "/lockfile-py.py");
+  file("mine.py", program);
+  const auto resume = [&](const std::string& budget) {
+    return lockstep_with({"libraries", "--in", path(""), "--faults", "crash", "--resume", "-o",
+                          path("out"), "--budget", budget, "--json"});
+  };
+  const Json first = Json::parse(resume("1h").out)["libraries"];
+  ASSERT_EQ(first[0]["status"], "risk") << first;
+  const std::string timeline = content(path("out/cell.mine.crash.html"));
+  // No run can finish within this budget.
+  EXPECT_EQ(Json::parse(resume("1ms").out)["libraries"], first);
+  EXPECT_EQ(content(path("out/cell.mine.crash.html")), timeline);
+  file("mine.py", program + "# edited\n");
+  EXPECT_EQ(Json::parse(resume("1ms").out)["libraries"][0]["status"], "unknown");
+}
+
+TEST_F(Libraries, ResumeNeedsAnOutputDirectory) {
+  const Ran ran = lockstep_with({"libraries", "flock", "--in", folder, "--resume"});
+  EXPECT_EQ(ran.code, ExitCode::usage);
+  EXPECT_THAT(ran.err, HasSubstr("add -o DIR"));
+}
+
+TEST_F(Libraries, EachConfirmedBugHasItsReport) {
+  const auto all = deployment::load_libraries(folder);
+  ASSERT_TRUE(all.has_value()) << all.error().text;
+  for (const deployment::Library& library : *all) {
+    if (library.report.empty()) continue;
+    EXPECT_THAT(content(LOCKSTEP_SOURCE_DIR "/docs/bug-reports/" + library.report + ".md"),
+                HasSubstr(library.reported_version))
+        << library.name;
+  }
 }
 
 }  // namespace

@@ -75,7 +75,7 @@ TEST_F(OneFile, AddsALibraryAsTheTranscriptShows) {
     EXPECT_EQ(without_numbers(printed), without_numbers(step.printed)) << step.command;
     updated += "$ " + step.command + printed;
   }
-  EXPECT_THAT(updated, testing::HasSubstr("the lock was stuck"));
+  EXPECT_THAT(updated, testing::HasSubstr("behind without an expiry"));
   if (std::getenv("LOCKSTEP_UPDATE") != nullptr) std::ofstream(transcript) << updated;
   EXPECT_EQ(content(path("data/libraries/lockfile-py.py")),
             content(source + "/data/libraries/lockfile-py.py"));

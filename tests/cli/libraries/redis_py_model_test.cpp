@@ -19,8 +19,9 @@ namespace {
 constexpr Duration lease = 10s;
 const std::uint64_t seeds = tests::sample_of(1, 2);
 
+/// Like the model, this program does not check the lock before it writes.
 deployment::Library redis_py() {
-  const auto all = deployment::load_libraries(LOCKSTEP_SOURCE_DIR "/data/libraries");
+  const auto all = deployment::load_libraries(LOCKSTEP_SOURCE_DIR "/tests/cli/libraries/programs");
   return *std::ranges::find(*all, "redis-py", &deployment::Library::name);
 }
 

@@ -1,0 +1,1 @@
+../../../../data/libraries/worker.py
