@@ -36,7 +36,7 @@ function frames() {
   for (const site of sites) {
     const name = site.getFileName() || '';
     const file = name.startsWith('file://') ? decodeURI(name.slice(7)) : name;
-    const installed = /.*\/(?:node_modules|nodejs)\/((?:@[^/]+\/)?[^/]+)/.exec(file);
+    const installed = /^.*\/(?:node_modules|nodejs)\/((?:@[^/]+\/)?[^/]+)/.exec(file);
     if (installed) library = installed[1];
     else if (file.startsWith('/') && own.length < 5)
       own.push([file, site.getLineNumber(), site.getFunctionName() || '', library]);
