@@ -1,6 +1,7 @@
 #include "harness/assess/experiments/margins.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <map>
 
@@ -8,6 +9,7 @@
 #include "core/order.hpp"
 #include "core/program_settings.hpp"
 #include "harness/analysis/thresholds.hpp"
+#include "harness/assess/experiments/heartbeats.hpp"
 #include "harness/assess/status/exposure.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/shrink/shrinking.hpp"
@@ -25,21 +27,23 @@ Scenario with_work(Scenario scenario, Duration work) {
 
 class MarginSearch {
  public:
-  MarginSearch(const FaultScale& scale, const LockType& type, std::int64_t relied_on,
+  MarginSearch(const FaultScale& scale, const LockType& type, Duration work, std::int64_t relied_on,
                const std::function<Outcome(const Scenario&)>& run)
-      : scale_(scale), type_(type), relied_on_(relied_on), run_(run) {}
+      : scale_(scale), type_(type), work_(work), relied_on_(relied_on), run_(run) {}
 
   bool is_conclusive() const { return is_conclusive_ && !CancellationScope::is_cancelled(); }
 
   /// Lowers the margin so far if this run fails at that size. Returns nothing until a run fails.
-  std::optional<std::int64_t> lowered(std::optional<std::int64_t> margin,
-                                      const Scenario& scenario) {
+  /// `silence` is the time for which the lease must last there, if it is known.
+  std::optional<std::int64_t> lowered(std::optional<std::int64_t> margin, const Scenario& scenario,
+                                      Duration silence = 0s) {
     const std::int64_t size = margin.value_or(size_in(scenario));
     if (size == 0) return margin;
     const Outcome first = run_(margin ? resized(scenario, size) : scenario);
     if (!is_exposed(first)) return margin;
     const auto fails = [&](std::int64_t smaller) { return fails_at(scenario, smaller); };
-    std::int64_t safe = last_passing(sizes_below(size), fails, guesses(first, size)).value_or(0);
+    std::int64_t safe =
+        last_passing(sizes_below(size), fails, guesses(first, size, silence)).value_or(0);
     // A failure that needs a coincidence may come back at a smaller size.
     while (safe / 2 >= smallest() && fails(safe / 2))
       safe = last_passing(sizes_below(safe / 2), fails).value_or(0);
@@ -66,20 +70,32 @@ class MarginSearch {
   }
 
   /// If no request shows the grants, a pause has still used up the lease once the hold is longer.
+  /// That is not so for a holder that outlasts its lease in any case, because it must renew it.
   Duration overrun_of(const Outcome& outcome, std::int64_t size) const {
     const Duration hold = longest_hold_in(outcome.record);
     const bool is_hidden = type_.hides_grants && type_.lease_is_known &&
-                           scale_.id == FaultId::pause && hold - Duration(size) < type_.lease;
+                           scale_.id == FaultId::pause &&
+                           std::max(work_, hold - Duration(size)) < type_.lease;
     return std::max<Duration>(overrun_in(outcome.record), is_hidden ? hold - type_.lease : 0s);
   }
 
-  /// Most often the fault was too long by as much as the holder overran its lease.
-  std::vector<std::int64_t> guesses(const Outcome& failed, std::int64_t size) const {
+  /// Most often the fault was too long by as much as the holder overran its lease. Otherwise the
+  /// margin is about what the silence leaves of the lease. Zero stands for no expectation.
+  std::int64_t expected_margin(const Outcome& failed, std::int64_t size, Duration silence) const {
     const std::int64_t overrun = overrun_of(failed, size).count();
-    const std::vector<std::int64_t> below = sizes_below(size - overrun);
-    if (scale_.size == FaultScale::Size::length && overrun > 0 && !below.empty())
-      return {below.back(), below.back() + 1, below.back() * 9 / 10, smallest()};
-    return {size / 4, smallest()};
+    if (scale_.size == FaultScale::Size::length && overrun > 0) return size - overrun;
+    if (silence <= 0s || silence >= type_.lease) return 0;
+    const Duration slack = type_.lease - silence;
+    return scale_.id == FaultId::clock_drift ? slack * 100 / silence * scale_.percent
+                                             : slack.count();
+  }
+
+  std::vector<std::int64_t> guesses(const Outcome& failed, std::int64_t size,
+                                    Duration silence) const {
+    const std::vector<std::int64_t> below = sizes_below(expected_margin(failed, size, silence));
+    if (below.empty()) return {size / 4, smallest()};
+    const std::int64_t guess = below.back();
+    return {guess, guess + 1, guess * 9 / 10, guess * 11 / 10, smallest()};
   }
 
   std::int64_t size_in(const Scenario& scenario) const {
@@ -128,6 +144,7 @@ class MarginSearch {
 
   const FaultScale& scale_;
   const LockType& type_;
+  Duration work_;  // the longest hold of a program without faults
   std::int64_t relied_on_;
   const std::function<Outcome(const Scenario&)>& run_;
   std::map<std::int64_t, Duration> holds_;  // the longest of each passing run, by size
@@ -148,22 +165,59 @@ std::optional<Margin> margin_of_model(MarginSearch& search, const FaultScale& sc
   return std::nullopt;
 }
 
+/// These faults use up the lease that remains, so their margin depends on their moment.
+bool uses_up_lease(FaultId fault) {
+  using enum FaultId;
+  constexpr std::array faults{pause,          partition,         redis_error,
+                              server_restart, server_clock_jump, client_clock_jump};
+  return std::ranges::count(faults, fault) > 0;
+}
+
+std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultScale& scale,
+                                              Scenario failing, const Outcome* calm) {
+  if (has_idle_pause(failing)) return search.lowered({}, failing);
+  std::optional<std::int64_t> safe;
+  Duration silence{};
+  const bool is_drift = scale.id == FaultId::clock_drift;
+  const auto fault = std::ranges::find(failing.faults, scale.kind, &Fault::kind);
+  if (calm != nullptr && fault != failing.faults.end() && (uses_up_lease(scale.id) || is_drift) &&
+      !is_exposed(*calm)) {
+    const std::vector<Heartbeat> heartbeats = latest_heartbeats(*calm);
+    for (const Heartbeat& one : heartbeats) {
+      if (!is_drift)
+        safe = search.lowered(safe, with_fault_before(one, *fault, *calm), one.silence);
+    }
+    const Duration hold = longest_hold_in(calm->record);
+    silence = heartbeats.empty() ? hold : heartbeats.front().silence;
+    // The finding's run ends at its failure, which comes later with a smaller fault.
+    if (!is_directed(failing) && scale.id != FaultId::pause)
+      failing.duration += std::chrono::ceil<std::chrono::seconds>(hold);
+  }
+  safe = search.lowered(safe, failing, silence);
+  // The finding's point may leave more time than the start of a hold does.
+  if (safe && scale.id == FaultId::pause && failing.faults.size() == 1 &&
+      !runs_deployment(failing)) {
+    failing.faults.front().when = {.step = "granted"};
+    safe = search.lowered(safe, failing);
+  }
+  return safe;
+}
+
 }  // namespace
 
 std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& failing,
                                      const Plan& plan, std::int64_t relied_on,
                                      const std::function<Outcome(const Scenario&)>& run) {
   const LockType type = plan.type();
-  MarginSearch search(scale, type, relied_on, run);
+  const Outcome* const calm = plan.calm_run();
+  MarginSearch search(scale, type, calm == nullptr ? 0s : longest_hold_in(calm->record), relied_on,
+                      run);
   const std::vector<Scenario> runs = plan.margin_runs(scale.id);
   std::optional<Margin> margin = margin_of_model(search, scale, runs);
-  std::optional<std::int64_t> safe = margin ? std::nullopt : search.lowered({}, failing);
-  // The finding's point may leave more time than the start of a hold does.
-  if (safe && type.is_program && scale.id == FaultId::pause && failing.faults.size() == 1 &&
-      !runs_deployment(failing) && !has_idle_pause(failing)) {
-    Scenario at_grant = failing;
-    at_grant.faults.front().when = {.step = "granted"};
-    safe = search.lowered(safe, at_grant);
+  std::optional<std::int64_t> safe;
+  if (!margin) {
+    safe = type.is_program ? margin_of_program(search, scale, failing, calm)
+                           : search.lowered({}, failing);
   }
   if (safe) {
     const bool is_slowed = type.is_program && scale.size == FaultScale::Size::work;

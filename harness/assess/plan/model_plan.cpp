@@ -47,6 +47,19 @@ bool renews(const Backend& backend) {
          backend.claims.held_by_connection || !backend.claims.expires;
 }
 
+/// A holder has least of its lease left just before it renews it.
+void add_runs_at_renewals(std::vector<Scenario>& runs, const Backend& backend) {
+  const std::string step(aim::renewing_step(backend));
+  if (step.empty()) return;
+  for (std::size_t i = 0, count = std::min<std::size_t>(runs.size(), seeds_per_fault); i < count;
+       ++i) {
+    Scenario run = runs[i];
+    for (Fault& fault : run.faults)
+      fault.when = {.step = step, .occurrence = fault.when.occurrence};
+    runs.push_back(std::move(run));
+  }
+}
+
 class ModelPlan final : public Plan {
  public:
   ModelPlan(const DrawOptions& options, const FaultSelection& selection)
@@ -150,6 +163,8 @@ class ModelPlan final : public Plan {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }
+    if (fault == FaultId::pause || fault == FaultId::partition)
+      add_runs_at_renewals(runs, backend_);
     return runs;
   }
 

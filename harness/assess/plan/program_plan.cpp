@@ -154,7 +154,8 @@ class ProgramPlan final : public Plan {
     if (stage_ != Stage::observation) return learn_groups(outcome);
     has_spun_ |= outcome.gave_up.ends_with(may_wait_for_thread);
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
-    if (!observed_) observed_ = std::make_unique<Outcome>(outcome);
+    if (!observed_) observed_ = std::make_shared<Outcome>(outcome);
+    if (!first_observed_) first_observed_ = observed_;
     if (outcome.record.events) learn_from_events(*outcome.record.events);
     if (profile_.type.tolerated_delay == 0s) {
       profile_ = profile_of(outcome, profile_.type);
@@ -192,6 +193,7 @@ class ProgramPlan final : public Plan {
   }
 
   bool is_complete() const override { return is_complete_; }
+  const Outcome* calm_run() const override { return first_observed_.get(); }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
     return observed_ ? fmt::format("{:016x}", observed_->digest) : "";
@@ -271,6 +273,7 @@ class ProgramPlan final : public Plan {
       return false;
     options_.base.clients = needed;
     recurring_.clear();
+    first_observed_.reset();
     return true;
   }
 
@@ -433,7 +436,8 @@ class ProgramPlan final : public Plan {
   FaultSelection selection_;
   const Backend& backend_;
   Profile profile_;
-  std::unique_ptr<Outcome> observed_;  // the first usable run of this pass
+  std::shared_ptr<Outcome> observed_;              // the first usable run of this pass
+  std::shared_ptr<const Outcome> first_observed_;  // of all passes
   std::unique_ptr<GuidedSearch> guided_;
   std::vector<Observation> observations_;
   std::vector<LoadGroup> groups_;

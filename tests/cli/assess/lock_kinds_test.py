@@ -104,6 +104,18 @@ class Leases(Case):
         self.assertIn("fencing", finding["fix"]["text"])
         self.assertAlmostEqual(finding["margin"]["safe"], 3e9, delta=3e8)
 
+    def test_the_margins_of_a_renewed_lease_are_what_remains_before_a_renewal(self):
+        faults = ["pause", "partition", "server-clock-jump", "clock-drift"]
+        result = result_of("renewer.py", ",".join(faults), "--clients", "2")
+        margins = {one["id"]: one["margin"]["safe"] / 1e9 for one in result["findings"]}
+        for fault in faults[:3]:
+            self.assertTrue(0.15 < margins[fault] <= 0.4, margins)
+        self.assertTrue(0.15 < margins["clock-drift"] <= 0.25, margins)
+
+    def test_a_hidden_lease_that_is_renewed_may_be_shorter_than_the_hold(self):
+        result = result_of("hidden_renewer.py", "pause", "--clients", "2", "--set", "lease=2s")
+        self.assertEqual(self.expect(result, "risk", "pause")["margin"]["safe"], 1.4e9)
+
 
 class LateRivals(Case):
     def finding(self, arguments, fault="pause"):

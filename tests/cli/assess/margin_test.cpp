@@ -65,6 +65,13 @@ TEST_F(Margins, GivenWorkOfMostOfTheLeaseIsTestedWithASelectedFault) {
   EXPECT_NEAR(first_margin(run_json({"test", project("600ms")})), 0.2, 0.02);
 }
 
+TEST_F(Margins, APartitionMayLastOnlyForWhatRemainsOfTheLeaseBeforeARenewal) {
+  const double margin = first_margin(run_json(
+      {"test", "redis-watchdog", "--faults", "partition", "--set", "lease=9s", "--quick"}));
+  EXPECT_GT(margin, 3);
+  EXPECT_LE(margin, 6.1);
+}
+
 TEST_F(Margins, SeveralTargetsAppearSideBySide) {
   const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));
