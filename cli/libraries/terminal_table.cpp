@@ -32,20 +32,23 @@ void print_wrapped(const std::string& prefix, std::size_t indent, const std::str
 }
 
 void print_rows(const LibraryTable& table, Terminal& terminal) {
-  constexpr std::size_t status_width = 10;
+  std::size_t status_width = 8;
   std::size_t width = 0;
-  for (const LibraryRow& row : table.rows) width = std::max(width, row.name.size() + 1);
+  for (const LibraryRow& row : table.rows) {
+    status_width = std::max(status_width, status_label_of(row).size() + 1);
+    width = std::max(width, row.name.size() + 1);
+  }
   std::string store;
   for (const LibraryRow* row : ranked_rows(table)) {
     if (store_of(*row) != store) {
       terminal.out << (store.empty() ? "" : "\n") << reports::printable(store_of(*row)) << "\n";
       store = store_of(*row);
     }
-    std::string status = fmt::format("  {:<8}", status_label_of(*row));
+    std::string status = fmt::format("  {:<{}}", status_label_of(*row), status_width);
     if (status_of(*row) == reports::TestStatus::bug) status = terminal.paint(status, "1;31");
     const std::string report = report_of(*row).empty() ? "" : "; see " + report_of(*row);
     print_wrapped(fmt::format("{} {:<{}}", status, reports::printable(row->name), width),
-                  status_width + 1 + width, advice_for(table, *row) + report, terminal);
+                  status_width + 3 + width, advice_for(table, *row) + report, terminal);
   }
 }
 
@@ -67,7 +70,8 @@ void print_libraries(const LibraryTable& table, Terminal& terminal) {
   print_recommendations(table, terminal);
   print_rows(table, terminal);
   const std::vector<reports::RiskRemedy> remedies = remedies_of(table);
-  if (!remedies.empty()) terminal.out << "\nWhat you must handle yourself\n";
+  if (!remedies.empty())
+    terminal.out << "\nWhat you must handle yourself (general advice, not tested)\n";
   for (const reports::RiskRemedy& one : remedies)
     print_wrapped(" ", 3, one.faults + ": " + one.remedy, terminal);
   if (std::ranges::any_of(table.rows, [](const LibraryRow& row) { return !row.missing.empty(); })) {
