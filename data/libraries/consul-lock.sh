@@ -1,5 +1,5 @@
 #!/bin/sh
-# Library: consul lock (30 s session timeout)
+# Library: consul lock
 # Install: conda-forge consul=1.7.3
 # Service: consul
 # Source:  https://github.com/hashicorp/consul/blob/v1.7.3/command/lock/lock.go

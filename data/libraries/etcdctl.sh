@@ -5,6 +5,8 @@
 # Source:  https://github.com/etcd-io/etcd/tree/v3.4.23/clientv3/concurrency
 # Claims:  renewed lease
 # Outdated: Debian 12's version
+# Known:   https://github.com/etcd-io/etcd/issues/11456
+# Report:  etcdctl 3.4.23
 export ETCDCTL_API=3
 while true; do
   echo '{"wants": "job"}'
