@@ -235,7 +235,11 @@ TextLines warning_lines(const Outcome& outcome, const EventLog& log) {
 }
 
 /// A run with faults is longer than this one, and failures lead to more runs.
-std::string estimate_of(assess::Plan& plan, Duration one_run, std::uint64_t workers) {
+std::string estimate_of(assess::Plan& plan, const Outcome& outcome, Duration one_run,
+                        std::uint64_t workers) {
+  if (lacks_only_a_check(outcome) && assess::did_work(outcome))
+    return "compares overlapping requests with their serial orders. Faults need an invariant or a "
+           "lock";
   std::vector<assess::Trial> trials = plan.next_round();
   if (trials.size() == 1 && trials.front().is_probe) trials = plan.next_round();
   if (!plan.is_complete()) return "none, because the programs did no work that could be tested";
@@ -321,7 +325,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
       {"invariants", "Invariants", invariant_lines(application)},
       {"warnings", "Warnings", warning_lines(outcome, log)},
       {"not_used", "Not used", omissions_of(outcome.scenario)},
-      {"estimate", "Full test", {estimate_of(*plan, one_run, job.request.workers)}}};
+      {"estimate", "Full test", {estimate_of(*plan, outcome, one_run, job.request.workers)}}};
   const Verdict* const violation = first_violation_of(outcome);
   const std::string problem = problem_of(outcome, *plan);
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";

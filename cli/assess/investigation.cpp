@@ -4,6 +4,7 @@
 
 #include "cli/assess/acceptance.hpp"
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/input/scenario_source.hpp"
 #include "cli/output/run_files.hpp"
 #include "core/cancellation.hpp"
 #include "harness/analysis/counterfactual.hpp"
@@ -95,6 +96,16 @@ void Investigation::measure_margin() {
   finding_.accepted &= !lacks_margin(finding_);
 }
 
+/// The test of this risk alone, with the user's settings. It is empty unless a lock was named.
+std::string Investigation::command_for_risk() const {
+  ScenarioRequest request = context_.job.request.scenario;
+  if (finding_.kind != FindingKind::risk || request.lock != context_.job.options.base.lock ||
+      request.resource || find_fault_type(finding_.id) == nullptr)
+    return "";
+  request.faults = {finding_.id};
+  return "lockstep test" + words_of(request, true);
+}
+
 /// Without the time for a run with a trace, the run that is at hand is explained.
 Outcome Investigation::explained_run() {
   const Bounds& bounds = context_.job.bounds;
@@ -110,7 +121,8 @@ Outcome Investigation::explained_run() {
   if (!type_.is_program) {
     const NamedScenario* const known = known_bug_of(outcome.scenario);
     add_counterfactuals(outcome,
-                        known == nullptr ? nullptr : find_named_scenario(known->name + "-fixed"));
+                        known == nullptr ? nullptr : find_named_scenario(known->name + "-fixed"),
+                        command_for_risk());
     return outcome;
   }
   find_needed_faults(outcome, [&](const Scenario& other) { return reduction_.outcome_of(other); });

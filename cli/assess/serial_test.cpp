@@ -130,7 +130,7 @@ void SerialTest::replace_missing_check(reports::TestReport& report) const {
     report.unknown = report.remedy = "";
   }
   if (job_.has_only_saved_runs) return;
-  report.not_tested = {"crashes and all other faults (add an [[invariant]] to test them)",
+  report.not_tested = {"crashes and all other faults (they need an [[invariant]] or a lock)",
                        "code that these runs did not reach"};
 }
 
@@ -151,9 +151,10 @@ void SerialTest::report_gaps(reports::TestReport& report) const {
   const bool is_tested = result_.obstacle.empty() && !is_unfinished;
   (is_tested ? report.tested : report.not_tested).emplace_back(overlapping_requests);
   if (result_.skipped > 0)
-    report.not_tested.push_back(
-        fmt::format("{} of {}", reports::grouped(result_.skipped),
-                    reports::counted(result_.skipped + result_.compared, "interleaving")));
+    report.not_tested.push_back(fmt::format(
+        "{} of {}{}", reports::grouped(result_.skipped),
+        reports::counted(result_.skipped + result_.compared, "interleaving"),
+        was_cut_short_ ? "" : " (of three or unrelated requests, or without a result)"));
   if (has_load_with_steps(job_.options.base))
     report.not_tested.emplace_back("the responses before the last step of a request");
   if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));

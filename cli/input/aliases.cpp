@@ -21,7 +21,9 @@ std::string resolve_setting_alias(const std::string& name, const Scenario& scena
   };
   const Backend* lock = find_backend(scenario.lock);
   const bool is_taken = declares(lock, name) || declares(find_workload(scenario.workload), name);
-  return name == "ttl" && !is_taken && declares(lock, "lease") ? "lease" : name;
+  if (is_taken || lock == nullptr || (name != "ttl" && name != "lease")) return name;
+  if (declares(lock, "lease")) return "lease";
+  return declares(lock, lock->lease) ? std::string(lock->lease) : name;
 }
 
 void resolve_aliases(ScenarioRequest& request) {
@@ -31,7 +33,8 @@ void resolve_aliases(ScenarioRequest& request) {
   named.workload = request.workload.value_or(named.workload);
   for (std::string& setting : request.settings) {
     const std::string name = setting.substr(0, setting.find('='));
-    setting = resolve_setting_alias(name, named) + setting.substr(name.size());
+    // Only this name also fits the other locks of the command.
+    if (resolve_setting_alias(name, named) == "lease") setting.replace(0, name.size(), "lease");
   }
 }
 

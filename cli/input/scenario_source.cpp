@@ -139,9 +139,7 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
     }
   }
   std::string advice = did_you_mean(name, known);
-  if ((name == "ttl" || name == "lease") && std::ranges::count(known, backend->lease) > 0) {
-    advice = fmt::format("this lock's timeout is the setting \"{}\"", backend->lease);
-  } else if (backend->guests != nullptr && advice.empty()) {
+  if (backend->guests != nullptr && advice.empty()) {
     advice = fmt::format("use one of {}", fmt::join(known, ", "));
   } else if (advice.empty()) {
     advice = fmt::format("run 'lockstep list locks {}' or 'lockstep list workloads {}'",

@@ -122,8 +122,8 @@ std::string lead_of(const EnvelopeReport& report) {
   const auto safe_range = [&](const Line& line) {
     return fmt::format("{} {}", above ? "at least" : "at most", envelope.y.told(line.at.safe));
   };
-  std::string text = fmt::format("If {} is {}, {} must be {}", x, envelope.x.told(lines.front().x),
-                                 y, safe_range(lines.front()));
+  std::string text = fmt::format("In the tested runs, if {} is {}, {} must be {}", x,
+                                 envelope.x.told(lines.front().x), y, safe_range(lines.front()));
   if (lines.size() > 1) {
     text += fmt::format(". If it is {}, {} must be {}", envelope.x.told(lines.back().x), y,
                         safe_range(lines.back()));

@@ -72,6 +72,13 @@ TEST_F(Margins, APartitionMayLastOnlyForWhatRemainsOfTheLeaseBeforeARenewal) {
   EXPECT_LE(margin, 6.1);
 }
 
+TEST_F(Margins, TheCommandOfAFixKeepsTheGivenLease) {
+  const nlohmann::json result =
+      run_json({"test", "etcd-mutex", "--faults", "pause", "--set", "lease=15s", "--quick"});
+  EXPECT_EQ(result.at("findings").at(0).at("fix").at("command"),
+            "lockstep test etcd-mutex --faults pause --set lease=15s --resource fence-all");
+}
+
 TEST_F(Margins, SeveralTargetsAppearSideBySide) {
   const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));

@@ -54,6 +54,14 @@ TEST_F(Aliases, TtlSetsTheLeaseEvenIfTheCommandWouldChooseOne) {
   EXPECT_NE(result_of("run write-after-pause --set ttl=3s"), result_of("run write-after-pause"));
 }
 
+TEST_F(Aliases, LeaseSetsTheTimeoutOfEachLock) {
+  expect_same("run zk-seq -f pause", "--set session=3s", "--set lease=3s");
+  const Ran ran = lockstep_with({"test", "etcd-mutex", "redis-setpx", "--set", "lease=20s",
+                                 "--faults", "client-crash", "--quick"});
+  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  EXPECT_THAT(ran.out, testing::ContainsRegex("2[0-9](\\.[0-9])? s.*2[0-9](\\.[0-9])? s"));
+}
+
 TEST_F(Aliases, OptionsGiveTheSameSearch) {
   expect_same("exhaust redis-setpx", "--faults 2 --kinds pause,late",
               "--max-faults 2 --faults gc-pause,delay");

@@ -72,6 +72,13 @@ steps = [{ post = "/carts", body = '{"n": {n}}', capture.cart = "header:Location
             HasSubstr("\"once\" holds"), HasSubstr("Full test at least")));
 }
 
+TEST_F(Traffic, ADryRunWithoutAnInvariantAnnouncesTheComparisonWithSerialOrders) {
+  const std::string app = serve(payments, "def handle(request, body): return charge('one')",
+                                "[[load]]\npost = \"/\"\n");
+  EXPECT_THAT(said_by({"test", app, "--dry-run"}),
+              AllOf(StartsWith("READY"), HasSubstr("Full test compares overlapping requests")));
+}
+
 TEST_F(Traffic, ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {
   const std::string app = serve(
       payments, "def handle(request, body): return 200, '{}', {}",
