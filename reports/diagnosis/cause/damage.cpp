@@ -66,11 +66,19 @@ std::string general_fix(const Investigation& run, const Cause& cause, const Unit
   }
   const bool is_in_transaction =
       has_rows(first.protocol) && first.transaction && first.committed_by != first.index;
+  // At a stricter level, the transaction would keep the snapshot from before its wait.
+  const bool fits_transaction_lock =
+      first.protocol == Protocol::postgres && is_in_transaction && closing != nullptr &&
+      closing->transaction == first.transaction && first.isolation <= Isolation::read_committed;
   return fmt::format(
-      "Hold one lock, which all replicas share, from before {}the {} until after the {}. The other "
-      "requests or jobs in the evidence must hold it too.",
+      "Hold one lock, which all replicas share, from before {}the {} until after the {}. The "
+      "competing request or job must hold it too.{}",
       is_in_transaction ? "the transaction with " : "",
-      &first == opening ? name_with_line(window.front()) : statement_name(first, run.log()), last);
+      &first == opening ? name_with_line(window.front()) : statement_name(first, run.log()), last,
+      fits_transaction_lock
+          ? " At READ COMMITTED, you can instead begin that transaction with SELECT "
+            "pg_advisory_xact_lock(KEY), which needs no lease."
+          : "");
 }
 
 /// Without an invariant, the reader must judge the race by what its requests were.
