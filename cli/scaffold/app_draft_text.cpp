@@ -56,7 +56,9 @@ std::string program_table(const DraftProgram& program, const std::string& table)
     text += toml_line("replicas", "2", "races need at least two");
   if (program.port != 0)
     text += toml_line("ready", fmt::format("{{ port = {} }}", program.port), program.port_guess);
-  if (!program.env_files.empty()) text += toml_line("env_file", toml_strings(program.env_files));
+  if (!program.env_files.empty())
+    text += toml_line("env_file", toml_strings(program.env_files),
+                      "if git ignores this file, CI needs env.NAME lines instead");
   for (const auto& [name, value] : program.guessed_variables)
     text += "env." + toml_line(name, toml_string(value), "the code reads this variable");
   if (!program.prepare.empty()) text += toml_line("prepare", toml_strings(program.prepare));

@@ -24,7 +24,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// How a CI job usually installs the dependencies that a file lists.
+/// How a CI job usually installs the dependencies that a file lists. With py-spy, a report has
+/// the lines of Python code.
 struct DependencyFile {
   const char* name;
   const char* packages;
@@ -32,13 +33,13 @@ struct DependencyFile {
 };
 constexpr DependencyFile dependency_files[] = {
     {"requirements.txt", "python3-pip",
-     "sudo pip install --break-system-packages --ignore-installed -r requirements.txt"},
+     "sudo pip install --break-system-packages --ignore-installed py-spy -r requirements.txt"},
     {"package-lock.json", "npm", "npm ci"},
     {"Gemfile", "ruby-bundler", "sudo bundle install"},
     {"go.mod", "golang-go", "go build"},
     {"CMakeLists.txt", "cmake g++-12", "CXX=g++-12 cmake -B build && cmake --build build"},
     {"pyproject.toml", "python3-pip",
-     "sudo pip install --break-system-packages --ignore-installed ."},
+     "sudo pip install --break-system-packages --ignore-installed py-spy ."},
     {"package.json", "npm", "npm install"}};
 
 struct ProjectDraft {
