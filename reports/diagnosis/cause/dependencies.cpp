@@ -268,7 +268,7 @@ Cause cause_of(const Conflict& conflict) {
   for (const Touch* touch : {conflict.out.later, conflict.back.earlier}) cause.marks[touch->event];
   cause.marks[first.event] = first.access->writes() ? "" : "stale";
   cause.marks[last.event] = conflict.anomaly == Anomaly::lost_update     ? "update lost"
-                            : conflict.anomaly == Anomaly::double_insert ? "duplicate"
+                            : conflict.anomaly == Anomaly::double_insert ? "twice"
                             : conflict.anomaly == Anomaly::read_skew     ? "newer"
                                                                          : "too late";
   return cause;
