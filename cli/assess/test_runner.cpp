@@ -92,12 +92,15 @@ class TestRun {
     report_saved_runs(job_, plan_->results(), report);
     serial.complete(report);
     for (const auto& [fault, symptom] : findings.failures) {
-      reports::FaultResult& result = report.failures[fault] = {symptom.kind, symptom.id};
+      assess::Symptom shrunk = symptom;
+      bool is_due_to_pause = false;
       // Shrinking may have renamed the finding.
       for (std::size_t i = 0; i < list.size(); ++i) {
-        if (list[i].symptom.id == symptom.id)
-          result = {explained[i].finding.kind, explained[i].finding.id};
+        if (list[i].symptom.id != symptom.id) continue;
+        shrunk = {explained[i].finding.kind, explained[i].finding.id, symptom.property};
+        is_due_to_pause = assess::fails_by_helping_pause(list[i].trial, shrunk);
       }
+      if (!is_due_to_pause) report.failures[fault] = {shrunk.kind, shrunk.id};
     }
     report.results = results_by_fault(findings, report);
     if (!plan_->type().is_program)

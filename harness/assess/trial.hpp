@@ -1,6 +1,7 @@
 #pragma once
 // One run of `lockstep test`: its plan and its result.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -82,6 +83,14 @@ struct Trial {
   std::optional<MatrixRun> matrix_run{};
   /// Its last condition is long work that comes with its fault, so --faults need not select it.
   bool needs_long_work = false;
+
+  /// Whether a holder is paused during a server's fault until a rival comes by. That pause may
+  /// outlast the lease, and so cause a failure by itself.
+  bool has_long_helping_pause() const {
+    return std::ranges::any_of(attempts, [](const Attempt& attempt) {
+      return attempt.was_prolonged && attempt.main.holds_client > 0s;
+    });
+  }
 };
 
 struct TrialRun {

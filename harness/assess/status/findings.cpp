@@ -149,6 +149,11 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   return result;
 }
 
+bool fails_by_helping_pause(const Trial& trial, const Symptom& symptom) {
+  return trial.has_long_helping_pause() && symptom.kind != FindingKind::bug &&
+         symptom.id == name_of(FaultId::pause);
+}
+
 void Findings::plan(const Trial& trial) {
   if (trial.is_retry || trial.is_silent || trial.saved) return;
   skipped_attempts += trial.skipped_attempts;
@@ -174,8 +179,9 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   blocked = std::max(blocked, result.blocked);
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
+  const bool is_due_to_pause = result.symptom && fails_by_helping_pause(trial, *result.symptom);
   for (const Condition& condition : result.tested) {
-    if (!trial.saved) add_once(tested, condition);
+    if (!trial.saved && !is_due_to_pause) add_once(tested, condition);
   }
   for (const std::string& point : result.points) ++points[point].made;
   for (const Condition& condition : result.waived) add_once(waived, condition);
@@ -186,9 +192,15 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
   const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
-  const auto [worst, is_first] = failures.try_emplace(fault, symptom);
-  if (is_first || shows_more_damage(symptom, worst->second)) failed_runs[fault] = result.run;
-  if (symptom.kind < worst->second.kind) worst->second = symptom;
+  // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
+  const bool is_mixed = trial.has_long_helping_pause();
+  if (!is_due_to_pause) {
+    const auto [worst, is_first] = failures.try_emplace(fault, symptom);
+    const bool is_worse = symptom.kind < worst->second.kind;
+    if (is_first || is_worse || (!is_mixed && shows_more_damage(symptom, worst->second)))
+      failed_runs[fault] = result.run;
+    if (is_worse) worst->second = symptom;
+  }
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
@@ -197,8 +209,11 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   // The trials of long work itself give a simpler example, if they are selected.
   const bool is_indirect = trial.conditions.size() > 1 && symptom.id == name_of(FaultId::long_work);
   if (known == list.end()) known = list.insert(known, {symptom, trial, result.run});
-  if (!is_indirect && shows_more_damage(symptom, known->symptom))
-    *known = {symptom, trial, result.run, known->runs};
+  const bool is_better =
+      symptom.kind == known->symptom.kind && is_mixed != known->trial.has_long_helping_pause()
+          ? !is_mixed
+          : !is_indirect && shows_more_damage(symptom, known->symptom);
+  if (is_better) *known = {symptom, trial, result.run, known->runs};
   ++known->runs;
   known->rejected_a_write |= result.rejected_a_write;
 }

@@ -40,6 +40,9 @@ struct TrialResult {
 /// The result has no `run`.
 TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& type);
 
+/// Whether the symptom comes from the pause that helps a server's fault, and not from that fault.
+bool fails_by_helping_pause(const Trial& trial, const Symptom& symptom);
+
 struct Finding {
   Symptom symptom;
   Trial trial;                            // the first that showed the worst damage

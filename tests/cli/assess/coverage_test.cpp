@@ -25,6 +25,36 @@ TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {
   EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pauses between commands")));
 }
 
+Trial with_long_helping_pause(const Condition& condition) {
+  const Attempt attempt{
+      .main = {.fault = {}, .holds_client = 20s}, .condition = condition, .was_prolonged = true};
+  return {.scenario = {}, .conditions = {condition}, .attempts = {attempt}};
+}
+
+TEST(TestCoverage, ARestartIsNeitherTestedNorBlamedIfThePauseThatHelpsItFails) {
+  Findings findings;
+  findings.add(with_long_helping_pause(conditions::server_restart),
+               {.symptom = Symptom{FindingKind::risk, "pause", "no-lost-update"},
+                .tested = {conditions::server_restart}});
+  EXPECT_THAT(findings.failures, testing::IsEmpty());
+  EXPECT_FALSE(findings.has_tested(conditions::server_restart));
+}
+
+TEST(TestCoverage, TheExampleOfAServersFaultHasNoLongPauseEvenIfThatDoesMoreDamage) {
+  const auto example_after = [](bool is_pause_first) {
+    Findings findings;
+    for (const bool has_pause : {is_pause_first, !is_pause_first}) {
+      findings.add(has_pause ? with_long_helping_pause(conditions::lost_state)
+                             : Trial{.scenario = {}, .conditions = {conditions::lost_state}},
+                   {.symptom = Symptom{FindingKind::risk, "state-loss",
+                                       has_pause ? "no-lost-update" : "belief-exclusion"}});
+    }
+    return findings.list.at(0).symptom.property;
+  };
+  EXPECT_EQ(example_after(true), "belief-exclusion");
+  EXPECT_EQ(example_after(false), "belief-exclusion");
+}
+
 TEST(TestCoverage, AServersAbortIsABugThatDoesNotEndTheSearch) {
   const Trial trial{.scenario = {}, .conditions = {conditions::server_restart}};
   Findings findings;
