@@ -97,6 +97,28 @@ void remove_keys_of_other_locks(KeysByLock& candidates) {
   }
 }
 
+/// A leader keeps one grant for many holds, one after the other. For each belief, this returns the
+/// grant that its process has kept from an earlier hold; null if there is none.
+std::vector<const ServiceEvent*> kept_grants(const Record& record,
+                                             const std::map<std::string, std::string>& locks) {
+  std::vector<const ServiceEvent*> kept;
+  std::map<std::string, const ServiceEvent*> live;  // by lock
+  std::map<std::pair<std::int64_t, std::string>, WorldTime> previous_end;
+  auto next = record.service.begin();
+  for (const Belief& belief : record.beliefs) {
+    for (; next != record.service.end() && next->at <= belief.from; ++next) {
+      const auto lock = locks.find(next->lock);
+      if (lock == locks.end() || next->change == GrantChange::renewed) continue;
+      live[lock->second] = next->change == GrantChange::granted ? &*next : nullptr;
+    }
+    const ServiceEvent* const grant = live[belief.lock];
+    const WorldTime end = std::exchange(previous_end[{belief.process, belief.lock}], belief.to);
+    const bool is_kept = grant != nullptr && grant->holder == belief.process && end <= belief.from;
+    kept.push_back(is_kept ? grant : nullptr);
+  }
+  return kept;
+}
+
 }  // namespace
 
 LockKeys::LockKeys(const Record& record,
@@ -118,6 +140,7 @@ LockKeys::LockKeys(const Record& record,
   for (const auto& [key, locks] : claims) {
     if (locks.size() == 1 && !collections.contains(key)) locks_[key] = locks.front();
   }
+  const std::vector<const ServiceEvent*> kept = kept_grants(record, locks_);
   for (std::size_t i = 0; i < created.size(); ++i) {
     const Belief& belief = record.beliefs[i];
     std::erase_if(created[i], [&](const auto& entry) {
@@ -125,6 +148,7 @@ LockKeys::LockKeys(const Record& record,
       return lock == locks_.end() || lock->second != belief.lock;
     });
     if (!created[i].empty()) owners_.try_emplace(belief.owner, created[i].begin()->second);
+    if (kept[i] != nullptr) owners_.try_emplace(belief.owner, kept[i]->owner);
   }
 }
 

@@ -260,14 +260,15 @@ void find_lock_gap(const Investigation& run, const GuardedSpan& a, const Guarded
 }
 
 bool may_be_behind_holds(const Investigation& run, const std::string& key) {
-  const auto removes_key = [&](const Event& event) {
+  const auto treats_as_lock = [&](const Event& event) {
     return release_of(event, key) != nullptr ||
+           operation_of(event, LockKind::renew, key) != nullptr ||
            std::ranges::any_of(event.accesses, [&](const DataAccess& one) {
              return one.object == key && one.kind == DataAccess::Kind::remove;
            });
   };
   return std::ranges::count(run.record().beliefs, BeliefEnd::released, &Belief::end) == 0 ||
-         std::ranges::any_of(run.log().events, removes_key);
+         std::ranges::any_of(run.log().events, treats_as_lock);
 }
 
 const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,

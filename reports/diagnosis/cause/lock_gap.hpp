@@ -27,7 +27,8 @@ const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,
 /// The same for a release or a removal.
 const LockOperation* release_of(const Event& event, const std::string& lock);
 
-/// False if the programs release their holds, but nobody ever removes this key, such as a throttle.
+/// False if the programs release their holds, but nobody ever removes or renews this key. It may
+/// then be a throttle. A leader renews its lease, and keeps it across many holds.
 bool may_be_behind_holds(const Investigation& run, const std::string& key);
 
 }  // namespace lockstep::reports

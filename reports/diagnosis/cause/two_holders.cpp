@@ -46,6 +46,14 @@ bool leads_to_hold(const Investigation& run, const Event& write, const Belief& h
          std::ranges::none_of(run.log().events, is_refusal);
 }
 
+/// Whether the unit with the stale read has read the object again before it wrote.
+bool has_read_again(const Conflict& conflict) {
+  return std::ranges::any_of(conflict.out.from->reads, [&](const Touch& read) {
+    return may_meet(read, *conflict.out.later) && read.at > conflict.out.later->at &&
+           read.event->index < conflict.back.later->event->index;
+  });
+}
+
 /// Both read the lock before either wrote it.
 bool explain_race_for_lock(const Investigation& run, const Incident& incident, Cause& cause) {
   const WorldTime end = incident.second->from;
@@ -57,7 +65,7 @@ bool explain_race_for_lock(const Investigation& run, const Incident& incident, C
                           (conflict.anomaly == Anomaly::double_insert &&
                            has_rows(conflict.back.later->event->protocol));
     // A script acts on what it has read at once, so its read is no check before a later write.
-    if (!conflict.out.earlier->event->script.empty()) continue;
+    if (!conflict.out.earlier->event->script.empty() || has_read_again(conflict)) continue;
     const bool a_is_first = conflict.out.from == cause.units[0];
     const Event& first_write = *(a_is_first ? conflict.back.later : conflict.out.later)->event;
     const Event& second_write = *(a_is_first ? conflict.out.later : conflict.back.later)->event;

@@ -81,6 +81,33 @@ work()
   EXPECT_THAT(diagnosis.cause, testing::Not(HasSubstr("settings")));
 }
 
+/// It takes a lease once, renews it before each hold, and never releases it.
+const char* const leader = R"(
+time.sleep(0 if me == "client-1" else 0.2)
+acquire("leader", "PX", 2000)
+renew = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('PEXPIRE', KEYS[1], 2000) or 0"
+for turn in range(3):
+    if redis("EVAL", renew, 1, "leader", me) != ":1":
+        break
+    redis("GET", "last-run")
+    redis("SET", "last-run", me)
+    work(1.5)
+)";
+
+TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseInALaterHold) {
+  add_fault("gc-pause", "client-1", 2s, 5s);
+  diagnose("no-lost-update", leader);
+  EXPECT_NE(diagnosis.assumption, reports::Assumption::granted_first) << diagnosis.cause;
+  EXPECT_THAT(diagnosis.cause, HasSubstr("lease"));
+}
+
+TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseOnARealServer) {
+  scenario.lock_settings.put("service", std::string("redis-server --protected-mode no"));
+  add_fault("gc-pause", "client-1", 2s, 5s);
+  diagnose("no-lost-update", leader);
+  EXPECT_EQ(diagnosis.mechanism, "expired") << diagnosis.cause;
+}
+
 TEST_F(ProgramDiagnosis, DoesNotTellAClientToHoldALockThatItHeld) {
   scenario.clients = 1;
   add_fault("gc-pause", "client-1", 500ms, 100ms);
