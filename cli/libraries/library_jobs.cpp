@@ -90,8 +90,7 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
   scenario.seed = seed;
   fill_defaults(scenario);
   TestJob job = test_job_of(std::move(scenario), library.name);
-  // Consul keeps a session for up to twice its TTL, so the test must measure how long that is.
-  if (library.service_name == "consul") std::erase(job.options.given, "lease");
+  if (library.has_measured_lease) std::erase(job.options.given, "lease");
   job.measures_margins = true;
   job.selection.is_all = false;
   job.selection.risks.emplace(FaultId::contention);

@@ -4,7 +4,10 @@
 # Service: consul
 # Source:  https://github.com/hashicorp/consul/blob/v1.7.3/command/lock/lock.go
 # Claims:  session
+# Lease:   measured
 # Outdated: conda-forge's version
+#
+# Consul keeps a session for up to twice its TTL.
 here=$(dirname "$0")
 while true; do
   echo '{"wants": "job"}'

@@ -286,6 +286,9 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
   if (servers.size() != 1 || servers < "1" || servers > "9")
     return invalid("\"Servers:\" must be from 1 to 9");
   library.servers = servers.front() - '0';
+  const std::optional<std::string> lease = header_field(text, "Lease");
+  if (lease && *lease != "measured") return invalid("\"Lease:\" can only be: measured");
+  library.has_measured_lease = lease.has_value();
   library.jars = words_of_line(header_field(text, "Jars").value_or(""));
   library.known = words_of_line(header_field(text, "Known").value_or(""));
   library.purpose = header_field(text, "Purpose").value_or("");

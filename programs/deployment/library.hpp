@@ -48,6 +48,8 @@ struct Library {
   /// The name of a file in docs/bug-reports/, and the version in which its bug was confirmed.
   std::string report{};
   std::string reported_version{};
+  /// The server may keep a lock for longer than the program asks, so a test must measure how long.
+  bool has_measured_lease = false;
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside

@@ -1,5 +1,7 @@
 // The header of a library's file, the command that it gives, and whether its program is built.
+#include "cli/libraries/library_jobs.hpp"
 #include "programs/deployment/library.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep::deployment {
@@ -38,6 +40,19 @@ class LibraryFile : public ScratchFolder {
     file("build/libraries/" + directory + "/installed", text);
   }
 };
+
+TEST_F(LibraryFile, ATestMeasuresTheLeaseOnlyIfTheHeaderAsksForThat) {
+  add_worker_lock();
+  const std::string header = header_with("debian python3-a");
+  const auto given_by = [](const std::string& text) {
+    const Library library = parse_library(text, "a.py").value();
+    return server_job(library, {&fault_columns().front()}, 1).value_or(TestJob()).options.given;
+  };
+  EXPECT_THAT(given_by(header), ElementsAre("clients", "lease"));
+  EXPECT_THAT(given_by(header + "// Lease: measured\n"), ElementsAre("clients"));
+  EXPECT_THAT(parse_library(header + "// Lease: 30s\n", "a.py").error().text,
+              HasSubstr("can only be: measured"));
+}
 
 TEST_F(LibraryFile, EachRegistryHasItsOwnCommand) {
   EXPECT_EQ(command_for("data/libraries/a.go", "go example.org/a@v1.0.0"),
