@@ -3,6 +3,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/events.hpp"
 #include "core/program_settings.hpp"
 
 namespace lockstep {

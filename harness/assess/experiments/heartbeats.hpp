@@ -18,9 +18,9 @@ struct Heartbeat {
 
 /// For each kind of heartbeat in a run without faults, the one after the longest silence. If no
 /// request is known to renew the lock, any that the holder sends to the lock's server may do so.
-std::vector<Heartbeat> latest_heartbeats(const Outcome& calm);
+std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free);
 
 /// The scenario of that run, in which the fault begins just before the heartbeat is sent.
-Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& calm);
+Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free);
 
 }  // namespace lockstep::assess

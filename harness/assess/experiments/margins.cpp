@@ -174,20 +174,20 @@ bool uses_up_lease(FaultId fault) {
 }
 
 std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultScale& scale,
-                                              Scenario failing, const Outcome* calm) {
+                                              Scenario failing, const Outcome* fault_free) {
   if (has_idle_pause(failing)) return search.lowered({}, failing);
   std::optional<std::int64_t> safe;
   Duration silence{};
   const bool is_drift = scale.id == FaultId::clock_drift;
   const auto fault = std::ranges::find(failing.faults, scale.kind, &Fault::kind);
-  if (calm != nullptr && fault != failing.faults.end() && (uses_up_lease(scale.id) || is_drift) &&
-      !is_exposed(*calm)) {
-    const std::vector<Heartbeat> heartbeats = latest_heartbeats(*calm);
+  if (fault_free != nullptr && fault != failing.faults.end() &&
+      (uses_up_lease(scale.id) || is_drift) && !is_exposed(*fault_free)) {
+    const std::vector<Heartbeat> heartbeats = riskiest_heartbeats(*fault_free);
     for (const Heartbeat& one : heartbeats) {
       if (!is_drift)
-        safe = search.lowered(safe, with_fault_before(one, *fault, *calm), one.silence);
+        safe = search.lowered(safe, with_fault_before(one, *fault, *fault_free), one.silence);
     }
-    const Duration hold = longest_hold_in(calm->record);
+    const Duration hold = longest_hold_in(fault_free->record);
     silence = heartbeats.empty() ? hold : heartbeats.front().silence;
     // The finding's run ends at its failure, which comes later with a smaller fault.
     if (!is_directed(failing) && scale.id != FaultId::pause)
@@ -209,14 +209,14 @@ std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& fa
                                      const Plan& plan, std::int64_t relied_on,
                                      const std::function<Outcome(const Scenario&)>& run) {
   const LockType type = plan.type();
-  const Outcome* const calm = plan.calm_run();
-  MarginSearch search(scale, type, calm == nullptr ? 0s : longest_hold_in(calm->record), relied_on,
-                      run);
+  const Outcome* const fault_free = plan.fault_free_run();
+  MarginSearch search(scale, type, fault_free == nullptr ? 0s : longest_hold_in(fault_free->record),
+                      relied_on, run);
   const std::vector<Scenario> runs = plan.margin_runs(scale.id);
   std::optional<Margin> margin = margin_of_model(search, scale, runs);
   std::optional<std::int64_t> safe;
   if (!margin) {
-    safe = type.is_program ? margin_of_program(search, scale, failing, calm)
+    safe = type.is_program ? margin_of_program(search, scale, failing, fault_free)
                            : search.lowered({}, failing);
   }
   if (safe) {

@@ -45,7 +45,7 @@ class NarrowedPlan final : public Plan {
   std::vector<Scenario> margin_runs(FaultId fault) const override {
     return whole_->margin_runs(fault);
   }
-  const Outcome* calm_run() const override { return whole_->calm_run(); }
+  const Outcome* fault_free_run() const override { return whole_->fault_free_run(); }
   LockType type() const override { return whole_->type(); }
   std::vector<std::string> left_out() const override { return whole_->left_out(); }
   std::string digest() const override { return whole_->digest(); }

@@ -45,7 +45,7 @@ class Plan {
   /// A model's runs with this fault and the tested lease, in which its margin can be measured.
   virtual std::vector<Scenario> margin_runs(FaultId) const { return {}; }
   /// The first usable run of programs without faults; null if there is none.
-  virtual const Outcome* calm_run() const { return nullptr; }
+  virtual const Outcome* fault_free_run() const { return nullptr; }
 
   virtual LockType type() const = 0;
   /// What this plan never tries, as noun phrases.

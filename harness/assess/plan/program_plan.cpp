@@ -193,7 +193,7 @@ class ProgramPlan final : public Plan {
   }
 
   bool is_complete() const override { return is_complete_; }
-  const Outcome* calm_run() const override { return first_observed_.get(); }
+  const Outcome* fault_free_run() const override { return first_observed_.get(); }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
     return observed_ ? fmt::format("{:016x}", observed_->digest) : "";

@@ -188,6 +188,16 @@ TEST_F(DirectedRuns, ARaceInsideAStoredFunctionHasAWindowButNoName) {
   EXPECT_THAT(field_of_each(found.at("window"), "request"), ElementsAre("SELECT sell()", "COMMIT"));
   EXPECT_EQ(found.at("anomaly"), "");
   EXPECT_EQ(found.at("differences").at(0).at("object"), "seats");
+  EXPECT_THAT(found.at("fix").dump(), HasSubstr("pg_advisory_xact_lock"));
+}
+
+TEST_F(DirectedRuns, AnAdvisoryLockAtTheStartOfTheTransactionFixesThatRace) {
+  EXPECT_THAT(
+      result(sql_app("CREATE TABLE seats (n int); CREATE FUNCTION sell() RETURNS void LANGUAGE "
+                     "sql AS 'INSERT INTO seats SELECT count(*) FROM seats';",
+                     "def handle(n): sql('BEGIN'); sql('SELECT pg_advisory_xact_lock(1)'); "
+                     "sql('SELECT sell()'); sql('COMMIT')")),
+      StartsWith("PASS"));
 }
 
 }  // namespace
