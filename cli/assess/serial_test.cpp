@@ -154,7 +154,7 @@ void SerialTest::report_gaps(reports::TestReport& report) const {
     report.not_tested.push_back(fmt::format(
         "{} of {}{}", reports::grouped(result_.skipped),
         reports::counted(result_.skipped + result_.compared, "interleaving"),
-        was_cut_short_ ? "" : " (of three or unrelated requests, or without a result)"));
+        was_cut_short_ ? "" : " (they have three requests or unrelated ones, or gave no result)"));
   if (has_load_with_steps(job_.options.base))
     report.not_tested.emplace_back("the responses before the last step of a request");
   if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));

@@ -210,11 +210,7 @@ TestJob test_job_of(Scenario base, std::string target) {
 }
 
 std::string test_command(const TestRequest& request, Duration budget) {
-  ScenarioRequest scenario = request.scenario;
-  // The report calls this fault by the name of its risk.
-  std::ranges::replace(scenario.faults, std::string("gc-pause"),
-                       std::string(name_of(FaultId::pause)));
-  std::string command = "lockstep test" + words_of(scenario, true);
+  std::string command = "lockstep test" + words_of(request.scenario, true);
   // A longer budget makes the same runs first, so the default covers every shorter one.
   if (budget > usual_model_budget) {
     command +=

@@ -56,7 +56,7 @@ OptionGroups bind_envelope(Request& request) {
       {"Search",
        {
            Option{"--x", "NAME=RANGE", &envelope.x,
-                  "The first fault or setting, such as gc-pause=0..20s"}
+                  "The first fault or setting, such as pause=0..20s"}
                .required()
                .listed_in({"axes"}),
            Option{"--y", "NAME=RANGE", &envelope.y, "The second one, such as clock-drift=0..10%"}
@@ -152,7 +152,7 @@ CommandGroup compare_commands() {
            {{"Compare two locks under power loss",
              "lockstep compare redis-setpx redlock --faults power-loss"},
             {"Compare two lease lengths",
-             "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults gc-pause"}},
+             "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults pause"}},
            bind_compare},
           {"versus",
            "Show two locks side by side on one seed",
@@ -167,9 +167,9 @@ CommandGroup compare_commands() {
            "Each parameter is a setting, such as the lease length, or the size of a fault, "
            "such as the length of a pause.",
            {{"Find the longest safe pause for each lease length",
-             "lockstep envelope redis-setpx --x gc-pause=0..20s --y lease=1s..30s"},
+             "lockstep envelope redis-setpx --x pause=0..20s --y lease=1s..30s"},
             {"Combine two faults, and save a chart",
-             "lockstep envelope redis-setpx --x gc-pause=0..20s --y delay=0..5s -o chart"}},
+             "lockstep envelope redis-setpx --x pause=0..20s --y delay=0..5s -o chart"}},
            bind_envelope},
           {"matrix",
            "Show which locks tolerate which faults",
@@ -177,7 +177,7 @@ CommandGroup compare_commands() {
            "expected one.",
            {{"Test one lock under every fault", "lockstep matrix --locks redis-setpx"},
             {"Compare two locks, and save an HTML report",
-             "lockstep matrix --locks redlock,zk-seq --faults gc-pause,crash -o matrix"}},
+             "lockstep matrix --locks redlock,zk-seq --faults pause,crash -o matrix"}},
            bind_matrix},
           {"libraries",
            "Test published lock libraries against real servers",

@@ -27,11 +27,11 @@ OptionGroups bind_exhaust(Request& request) {
       {"Search",
        {
            Option{"-f,--faults,--kinds", "FAULTS", name_or_count,
-                  "Faults to inject: gc-pause, crash, delay, loss or clock-jump. A number means "
+                  "Faults to inject: pause, crash, delay, loss or clock-jump. A number means "
                   "--max-faults"}
                .comma_separated()
                .by_default("all")
-               .suggest({"gc-pause", "crash", "delay", "loss", "clock-jump"}),
+               .suggest({"pause", "crash", "delay", "loss", "clock-jump"}),
            max_faults,
            workers_option(&exhaust.workers),
        }},
@@ -124,7 +124,7 @@ CommandGroup search_commands() {
            "grows quickly with --max-faults.",
            {{"Try every single fault", "lockstep exhaust redis-fence-atomic --resource fence-all"},
             {"Try up to two pauses or crashes per run",
-             "lockstep exhaust redis-setpx --faults gc-pause,crash --max-faults 2"}},
+             "lockstep exhaust redis-setpx --faults pause,crash --max-faults 2"}},
            bind_exhaust},
           {"campaign",
            "Show the runs and failures in a campaign file",

@@ -139,7 +139,7 @@ std::vector<Section> alias_sections() {
            {"--faults gc-pause", "`--faults pause`"},
            {"--faults default", "`--faults usual`"},
            {"--set lease=10s", "`--set ttl=10s`"},
-           {"--set session=10s", "`--set lease=10s`, which sets the timeout of any lock"},
+           {"--set session=10s", "`--set lease=10s`, if the lock calls its lease a session"},
            {"sweep --max-faults N", "`sweep --placed N`"},
            {"exhaust --max-faults N", "`exhaust --faults N`"},
            {"exhaust --faults NAMES", "`exhaust --kinds NAMES`"},

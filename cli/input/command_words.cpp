@@ -1,6 +1,8 @@
 // Prints the command line that repeats a request. scenario_source.hpp declares these functions.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "cli/input/scenario_source.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
@@ -30,7 +32,9 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
   flag("--resource", policy ? std::string(alias_of(*policy)) : request.resource);
   for (const std::string& service : request.services)
     flag("--service", deployment::without_secrets(service));
-  const std::string faults = fmt::format("{}", fmt::join(request.faults, ","));
+  std::vector<std::string> names = request.faults;
+  std::ranges::replace(names, std::string("gc-pause"), std::string("pause"));  // as in the manual
+  const std::string faults = fmt::format("{}", fmt::join(names, ","));
   if (!faults.empty()) flag("--faults", faults == default_faults_name ? "default" : faults);
   flag("--fault-every", request.fault_every);
   flag("--clients", request.clients);

@@ -365,7 +365,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
     if (options.faults.empty()) {
       return wrong_usage("--fault-every needs faults to inject",
                          "--fault-every " + *request.fault_every,
-                         "add --faults, such as --faults gc-pause");
+                         "add --faults, such as --faults pause");
     }
     const Checked<Duration> every = length_of_time("--fault-every", *request.fault_every);
     if (!every) return complain(every.error());

@@ -76,7 +76,7 @@ std::string how_to_find_one(const Scenario& scenario, const std::string& word,
                          ? "the run has no faults; search for a failure with faults"
                          : "search for a failure with other seeds",
                      context.command("sweep", path),
-                     scenario.faults.empty() ? " --faults gc-pause,partition" : "");
+                     scenario.faults.empty() ? " --faults pause,partition" : "");
 }
 
 std::string property_meant(const std::string& word, const std::string& asked) {

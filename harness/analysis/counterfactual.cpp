@@ -180,7 +180,10 @@ std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagno
     return fmt::format("{} --resource {}", again, resource);
   }
   std::set<std::string> kinds;
-  for (const std::size_t fault : diagnosis.faults) kinds.insert(original.faults[fault].kind);
+  for (const std::size_t fault : diagnosis.faults) {
+    const std::string& kind = original.faults[fault].kind;
+    kinds.insert(kind == "gc-pause" ? "pause" : kind);
+  }
   if (kinds.empty() || original.workload != "counter") return "";
   return fmt::format("lockstep test {} --resource {} --faults {}", fixed.lock, resource,
                      fmt::join(kinds, ","));
