@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/sync.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
