@@ -1,5 +1,7 @@
 #include "programs/events/redis_copy.hpp"
 
+#include <algorithm>
+
 #include "backends/redis/functions.hpp"
 #include "formats/protocols/redis_commands.hpp"
 #include "formats/protocols/values.hpp"
@@ -38,8 +40,13 @@ bool is_same_kind(const Datum& one, const Datum& other) {
   const auto is_negative = [](const Datum& value) {
     return value.type == Datum::Type::number && value.bytes.starts_with('-');
   };
+  // A list may have its result in a number. Its strings may be a set's members, in any order.
+  const auto is_same_item = [](const Datum& a, const Datum& b) {
+    return (a.type != Datum::Type::number && b.type != Datum::Type::number) || is_same_kind(a, b);
+  };
   return protocols::is_truthy(one) == protocols::is_truthy(other) &&
-         is_negative(one) == is_negative(other) && one.items.size() == other.items.size() &&
+         is_negative(one) == is_negative(other) &&
+         std::ranges::equal(one.items, other.items, is_same_item) &&
          (one.type == Datum::Type::error) == (other.type == Datum::Type::error);
 }
 

@@ -124,6 +124,26 @@ class HoldFinisher {
     return fault == record_.faults.end() ? never : std::max(fault->from, acquire.sent);
   }
 
+  /// The first death of the server that the grant is not known to have survived. A key has survived
+  /// if the server renews it or refuses a rival afterwards, before it grants the lock again.
+  WorldTime losing_restart(const TrackedGrant& grant, const std::string& server) const {
+    WorldTime death = death_of(record_, server, grant.acquire->sent);
+    if (grant.scope != GrantScope::key) return death;
+    const std::size_t end = grant.hold.release.value_or(log_.events.size());
+    for (std::size_t i = grant.hold.acquire + 1; i < end && death < grant.expires; ++i) {
+      const Event& event = log_.events[i];
+      if (event.server != server || event.sent <= death || !event.result.is_ok()) continue;
+      for (const LockOperation& lock : event.locks) {
+        if (lock.lock != grant.key) continue;
+        const bool acquires = lock.kind == LockOperation::Kind::acquire;
+        if (acquires && lock.succeeded) return death;
+        if (acquires || (lock.kind == LockOperation::Kind::renew && lock.succeeded))
+          death = death_of(record_, server, event.sent);
+      }
+    }
+    return death;
+  }
+
   void note_known_losses(TrackedGrant& grant) const {
     const Event& acquire = *grant.acquire;
     grant.note_loss(GrantLoss::expired, grant.expires);
@@ -133,7 +153,7 @@ class HoldFinisher {
     if (grant.stores.size() > 1) servers.insert(grant.stores.begin(), grant.stores.end());
     for (const std::string& server : servers) {
       if (grant.scope == GrantScope::row) break;  // A committed row survives a restart.
-      grant.note_loss(GrantLoss::server_restarted, death_of(record_, server, acquire.sent));
+      grant.note_loss(GrantLoss::server_restarted, losing_restart(grant, server));
     }
     if (grant.scope == GrantScope::session || grant.scope == GrantScope::transaction) {
       grant.note_loss(GrantLoss::disconnected, disconnection_of(acquire));

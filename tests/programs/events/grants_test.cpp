@@ -62,6 +62,29 @@ TEST_F(Grants, AScriptWhoseReplyTheCopyCannotReproduceIsNotObserved) {
   EXPECT_FALSE(log().events[0].is_observed);
 }
 
+TEST_F(Grants, AScriptThatAnswersWithAListIsObservedAfterTheServerHasLostItsKey) {
+  const std::string take =
+      "if redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', 9000) then return {-1, 1} end "
+      "return {redis.call('pttl', KEYS[1]), -1}";
+  for (Connection* client : {&one, &two})
+    exchange(*client, wire::resp({"EVAL", take, "1", "k", "owner"}), "*2\r\n:-1\r\n:1\r\n");
+  EXPECT_THAT(finish().grants, SizeIs(2));
+}
+
+TEST_F(Grants, ARestartHasLostAKeyOnlyIfNoRivalWasRefusedAfterIt) {
+  Record record;
+  for (const char* key : {"kept", "lost"}) call(one, {"SET", key, "a", "NX", "PX", "3000"});
+  record.nodes.push_back({"cache", "process dead", log().events.back().answered + 1ms});
+  wait(1s);
+  call(two, {"SET", "kept", "b", "NX", "PX", "3000"});
+  wait(3s);
+  for (const char* key : {"kept", "lost"}) call(one, {"DEL", key});
+  const locks::InferredLocks locks = finish(record);
+  ASSERT_THAT(locks.grants, SizeIs(2));
+  EXPECT_EQ(locks.grants[0].hold.loss, GrantLoss::expired);
+  EXPECT_EQ(locks.grants[1].hold.loss, GrantLoss::server_restarted);
+}
+
 TEST_F(Grants, AHolderThatFindsAnotherOwnerHasWorkedUntilThen) {
   call(one, {"set", "k", "a", "nx", "px", "1000"});
   wait(2s);
