@@ -76,6 +76,10 @@ class TestRun {
       explained.erase(explained.begin() + static_cast<std::ptrdiff_t>(i));
       list.erase(list.begin() + static_cast<std::ptrdiff_t>(i));
     }
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      const reports::TestFinding& shrunk = explained[i].finding;
+      findings.correct_blame(list[i], {shrunk.kind, shrunk.id, list[i].symptom.property});
+    }
     SerialTest serial(job_, findings);
     if (std::optional<Explained> found = compare(serial)) explained.push_back(std::move(*found));
     FinishedTest finished{coverage_report(*plan_, findings, job_, end), {}};
@@ -92,15 +96,12 @@ class TestRun {
     report_saved_runs(job_, plan_->results(), report);
     serial.complete(report);
     for (const auto& [fault, symptom] : findings.failures) {
-      assess::Symptom shrunk = symptom;
-      bool is_due_to_pause = false;
+      report.failures[fault] = {symptom.kind, symptom.id};
       // Shrinking may have renamed the finding.
       for (std::size_t i = 0; i < list.size(); ++i) {
-        if (list[i].symptom.id != symptom.id) continue;
-        shrunk = {explained[i].finding.kind, explained[i].finding.id, symptom.property};
-        is_due_to_pause = assess::fails_by_helping_pause(list[i].trial, shrunk);
+        if (list[i].symptom.id == symptom.id)
+          report.failures[fault] = {explained[i].finding.kind, explained[i].finding.id};
       }
-      if (!is_due_to_pause) report.failures[fault] = {shrunk.kind, shrunk.id};
     }
     report.results = results_by_fault(findings, report);
     if (!plan_->type().is_program)

@@ -86,7 +86,7 @@ struct Trial {
 
   /// Whether a holder is paused during a server's fault until a rival comes by. That pause may
   /// outlast the lease, and so cause a failure by itself.
-  bool has_long_helping_pause() const {
+  bool pauses_holder_for_rival() const {
     return std::ranges::any_of(attempts, [](const Attempt& attempt) {
       return attempt.was_prolonged && attempt.main.holds_client > 0s;
     });

@@ -18,9 +18,12 @@ void keep_first(std::string& kept, const std::string& text) {
   if (kept.empty()) kept = text;
 }
 
+bool is_covered(const Condition& condition, const std::vector<Condition>& list) {
+  return std::ranges::any_of(list, [&](const Condition& one) { return one.covers(condition); });
+}
+
 void add_once(std::vector<Condition>& list, const Condition& condition) {
-  const auto covers = [&](const Condition& one) { return one.covers(condition); };
-  if (std::ranges::none_of(list, covers)) list.push_back(condition);
+  if (!is_covered(condition, list)) list.push_back(condition);
 }
 
 /// The program's own account of why it did nothing, if it gave one.
@@ -112,6 +115,23 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
   if (!should_overlap || has_overlapping_faults(outcome.record)) result.tested.push_back(main);
 }
 
+/// Whether the symptom comes from the pause that waits for a rival, and not from the server's
+/// fault.
+bool is_due_to_pause(const Trial& trial, const Symptom& symptom) {
+  return trial.pauses_holder_for_rival() && symptom.kind != FindingKind::bug &&
+         symptom.id == name_of(FaultId::pause);
+}
+
+bool is_better_example(const Trial& trial, const Symptom& symptom, const Finding& known) {
+  // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
+  if (symptom.kind == known.symptom.kind &&
+      trial.pauses_holder_for_rival() != known.trial.pauses_holder_for_rival())
+    return !trial.pauses_holder_for_rival();
+  // The trials of long work itself give a simpler example, if they are selected.
+  const bool is_indirect = trial.conditions.size() > 1 && symptom.id == name_of(FaultId::long_work);
+  return !is_indirect && shows_more_damage(symptom, known.symptom);
+}
+
 }  // namespace
 
 TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& type) {
@@ -149,11 +169,6 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   return result;
 }
 
-bool fails_by_helping_pause(const Trial& trial, const Symptom& symptom) {
-  return trial.has_long_helping_pause() && symptom.kind != FindingKind::bug &&
-         symptom.id == name_of(FaultId::pause);
-}
-
 void Findings::plan(const Trial& trial) {
   if (trial.is_retry || trial.is_silent || trial.saved) return;
   skipped_attempts += trial.skipped_attempts;
@@ -179,9 +194,19 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   blocked = std::max(blocked, result.blocked);
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
-  const bool is_due_to_pause = result.symptom && fails_by_helping_pause(trial, *result.symptom);
-  for (const Condition& condition : result.tested) {
-    if (!trial.saved && !is_due_to_pause) add_once(tested, condition);
+  add_tested(trial, result);
+  if (!result.symptom) return;
+  if (!is_due_to_pause(trial, *result.symptom)) add_failure(trial, result);
+  add_finding(trial, result);
+}
+
+void Findings::add_tested(const Trial& trial, const TrialResult& result) {
+  const std::optional<Symptom>& symptom = result.symptom;
+  if (!trial.saved && !(symptom && is_due_to_pause(trial, *symptom))) {
+    for (const Condition& condition : result.tested) {
+      add_once(tested, condition);
+      if (!symptom || !trial.pauses_holder_for_rival()) add_once(tested_for_certain, condition);
+    }
   }
   for (const std::string& point : result.points) ++points[point].made;
   for (const Condition& condition : result.waived) add_once(waived, condition);
@@ -189,33 +214,42 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
     if (--points[point].planned == 0) points.erase(point);
     ++skipped_attempts;
   }
-  if (!result.symptom) return;
+}
+
+void Findings::add_failure(const Trial& trial, const TrialResult& result) {
   const Symptom& symptom = *result.symptom;
   const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
-  // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
-  const bool is_mixed = trial.has_long_helping_pause();
-  if (!is_due_to_pause) {
-    const auto [worst, is_first] = failures.try_emplace(fault, symptom);
-    const bool is_worse = symptom.kind < worst->second.kind;
-    if (is_first || is_worse || (!is_mixed && shows_more_damage(symptom, worst->second)))
-      failed_runs[fault] = result.run;
-    if (is_worse) worst->second = symptom;
-  }
+  const auto [worst, is_first] = failures.try_emplace(fault, symptom);
+  const bool is_worse = symptom.kind < worst->second.kind;
+  if (is_first || is_worse ||
+      (!trial.pauses_holder_for_rival() && shows_more_damage(symptom, worst->second)))
+    failed_runs[fault] = result.run;
+  if (is_worse) worst->second = symptom;
+}
+
+void Findings::add_finding(const Trial& trial, const TrialResult& result) {
+  const Symptom& symptom = *result.symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
     return same_sort && finding.symptom.id == symptom.id;
   });
-  // The trials of long work itself give a simpler example, if they are selected.
-  const bool is_indirect = trial.conditions.size() > 1 && symptom.id == name_of(FaultId::long_work);
   if (known == list.end()) known = list.insert(known, {symptom, trial, result.run});
-  const bool is_better =
-      symptom.kind == known->symptom.kind && is_mixed != known->trial.has_long_helping_pause()
-          ? !is_mixed
-          : !is_indirect && shows_more_damage(symptom, known->symptom);
-  if (is_better) *known = {symptom, trial, result.run, known->runs};
+  if (is_better_example(trial, symptom, *known)) *known = {symptom, trial, result.run, known->runs};
   ++known->runs;
   known->rejected_a_write |= result.rejected_a_write;
+}
+
+void Findings::correct_blame(const Finding& finding, const Symptom& shrunk) {
+  if (!is_due_to_pause(finding.trial, shrunk)) return;
+  std::erase_if(failures, [&](const auto& failure) {
+    if (failure.second.id != finding.symptom.id) return false;
+    std::erase_if(tested, [&](const Condition& one) {
+      return one.summary == failure.first && !is_covered(one, tested_for_certain);
+    });
+    failed_runs.erase(failure.first);
+    return true;
+  });
 }
 
 bool Findings::has_bug() const {
@@ -232,7 +266,7 @@ bool Findings::has_bug_beyond_one_server() const {
 }
 
 bool Findings::has_tested(const Condition& condition) const {
-  return std::ranges::any_of(tested, [&](const Condition& one) { return one.covers(condition); });
+  return is_covered(condition, tested);
 }
 
 }  // namespace lockstep::assess

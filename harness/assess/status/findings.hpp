@@ -40,9 +40,6 @@ struct TrialResult {
 /// The result has no `run`.
 TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& type);
 
-/// Whether the symptom comes from the pause that helps a server's fault, and not from that fault.
-bool fails_by_helping_pause(const Trial& trial, const Symptom& symptom);
-
 struct Finding {
   Symptom symptom;
   Trial trial;                            // the first that showed the worst damage
@@ -57,8 +54,10 @@ struct Findings {
   std::uint64_t events = 0;
   std::vector<Condition> planned;
   std::vector<Condition> tested;  // the conditions of conclusive runs
-  std::vector<Condition>
-      waived;  // They were injected without their precondition, which a pass does not need.
+  /// Those of `tested` with a run whose result cannot be due to a pause that waits for a rival.
+  std::vector<Condition> tested_for_certain;
+  /// They were injected without their precondition, which a pass does not need.
+  std::vector<Condition> waived;
   std::map<std::string, PointCoverage> points;
   std::map<std::string, Symptom> failures;  // the worst one, by Condition::summary
   /// The run of each entry of `failures`; null for a model.
@@ -82,10 +81,18 @@ struct Findings {
   /// Call it for each trial, whether it is run or not.
   void plan(const Trial& trial);
   void add(const Trial& trial, const TrialResult& result);
+  /// Shrinking may show that a run failed only by the pause that waits for a rival. Such runs
+  /// neither blame the server's fault nor test it.
+  void correct_blame(const Finding& finding, const Symptom& shrunk);
   bool has_bug() const;
   /// One server's abort or storm says nothing about the safety of its cluster.
   bool has_bug_beyond_one_server() const;
   bool has_tested(const Condition& condition) const;
+
+ private:
+  void add_tested(const Trial& trial, const TrialResult& result);
+  void add_failure(const Trial& trial, const TrialResult& result);
+  void add_finding(const Trial& trial, const TrialResult& result);
 };
 
 }  // namespace lockstep::assess

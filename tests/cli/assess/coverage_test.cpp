@@ -25,26 +25,57 @@ TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {
   EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pauses between commands")));
 }
 
-Trial with_long_helping_pause(const Condition& condition) {
+Trial with_pause_for_rival(const Condition& condition) {
   const Attempt attempt{
       .main = {.fault = {}, .holds_client = 20s}, .condition = condition, .was_prolonged = true};
   return {.scenario = {}, .conditions = {condition}, .attempts = {attempt}};
 }
 
-TEST(TestCoverage, ARestartIsNeitherTestedNorBlamedIfThePauseThatHelpsItFails) {
+TEST(TestCoverage, ARestartIsNeitherTestedNorBlamedIfThePauseForARivalCausesTheFailure) {
   Findings findings;
-  findings.add(with_long_helping_pause(conditions::server_restart),
+  findings.add(with_pause_for_rival(conditions::server_restart),
                {.symptom = Symptom{FindingKind::risk, "pause", "no-lost-update"},
                 .tested = {conditions::server_restart}});
   EXPECT_THAT(findings.failures, testing::IsEmpty());
   EXPECT_FALSE(findings.has_tested(conditions::server_restart));
 }
 
+/// Adds a restart that fails together with a pause, and the result of shrinking that run.
+void add_shrunk_restart(Findings& findings, const std::string& shrunk_id) {
+  findings.add(with_pause_for_rival(conditions::server_restart),
+               {.symptom = Symptom{FindingKind::risk, "server-restart", "no-lost-update"},
+                .tested = {conditions::server_restart}});
+  findings.correct_blame(findings.list.at(0), {FindingKind::risk, shrunk_id, "no-lost-update"});
+}
+
+TEST(TestCoverage, ARestartIsNeitherTestedNorBlamedIfShrinkingLeavesOnlyThePause) {
+  Findings findings;
+  add_shrunk_restart(findings, "pause");
+  EXPECT_THAT(findings.failures, testing::IsEmpty());
+  EXPECT_FALSE(findings.has_tested(conditions::server_restart));
+}
+
+TEST(TestCoverage, ARestartThatPassedInAnotherRunStaysTestedIfShrinkingLeavesOnlyThePause) {
+  Findings findings;
+  findings.add({.scenario = {}, .conditions = {conditions::server_restart}},
+               {.tested = {conditions::server_restart}});
+  add_shrunk_restart(findings, "pause");
+  EXPECT_THAT(findings.failures, testing::IsEmpty());
+  EXPECT_TRUE(findings.has_tested(conditions::server_restart));
+}
+
+TEST(TestCoverage, ARestartStaysBlamedIfShrinkingKeepsIt) {
+  Findings findings;
+  add_shrunk_restart(findings, "server-restart");
+  EXPECT_THAT(findings.failures, testing::SizeIs(1));
+  EXPECT_TRUE(findings.has_tested(conditions::server_restart));
+}
+
 TEST(TestCoverage, TheExampleOfAServersFaultHasNoLongPauseEvenIfThatDoesMoreDamage) {
   const auto example_after = [](bool is_pause_first) {
     Findings findings;
     for (const bool has_pause : {is_pause_first, !is_pause_first}) {
-      findings.add(has_pause ? with_long_helping_pause(conditions::lost_state)
+      findings.add(has_pause ? with_pause_for_rival(conditions::lost_state)
                              : Trial{.scenario = {}, .conditions = {conditions::lost_state}},
                    {.symptom = Symptom{FindingKind::risk, "state-loss",
                                        has_pause ? "no-lost-update" : "belief-exclusion"}});
