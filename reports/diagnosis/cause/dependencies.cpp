@@ -250,6 +250,13 @@ std::vector<Conflict> conflicts_in(const std::vector<Dependency>& edges) {
   return found;
 }
 
+bool has_read_again(const Conflict& conflict) {
+  return std::ranges::any_of(conflict.out.from->reads, [&](const Touch& read) {
+    return may_meet(read, *conflict.out.later) && read.at > conflict.out.later->at &&
+           read.event->index < conflict.back.later->event->index;
+  });
+}
+
 Cause cause_of(const Conflict& conflict) {
   const Touch& first = *conflict.out.earlier;
   const Touch& last = *conflict.back.later;

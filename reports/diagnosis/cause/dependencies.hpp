@@ -38,6 +38,9 @@ struct Conflict {
 /// Those that have a name, with the most specific names first.
 std::vector<Conflict> conflicts_in(const std::vector<Dependency>& edges);
 
+/// Whether the unit with the stale read has read the object again before it wrote.
+bool has_read_again(const Conflict& conflict);
+
 /// The cause has no mechanism yet.
 Cause cause_of(const Conflict& conflict);
 

@@ -100,11 +100,8 @@ Cause cause_with_lock_gap(const Investigation& run, const Conflict& race) {
   if (cause.mechanism == Mechanism::no_lock && run.outcome.experiment->was_rival_blocked)
     cause.mechanism = Mechanism::none;
   // A program that reads the data again has kept the first result, so another read would not help.
-  const bool reads_again = std::ranges::any_of(race.out.from->reads, [&](const Touch& read) {
-    return read.at > write.at && read.event->index < last.event->index && may_meet(read, write);
-  });
   // In SQLite, each write begins with a read of the file.
-  cause.has_specific_fix = !reads_again || cause.stores == Stores::sqlite;
+  cause.has_specific_fix = !has_read_again(race) || cause.stores == Stores::sqlite;
   return cause;
 }
 

@@ -46,14 +46,6 @@ bool leads_to_hold(const Investigation& run, const Event& write, const Belief& h
          std::ranges::none_of(run.log().events, is_refusal);
 }
 
-/// Whether the unit with the stale read has read the object again before it wrote.
-bool has_read_again(const Conflict& conflict) {
-  return std::ranges::any_of(conflict.out.from->reads, [&](const Touch& read) {
-    return may_meet(read, *conflict.out.later) && read.at > conflict.out.later->at &&
-           read.event->index < conflict.back.later->event->index;
-  });
-}
-
 /// Both read the lock before either wrote it.
 bool explain_race_for_lock(const Investigation& run, const Incident& incident, Cause& cause) {
   const WorldTime end = incident.second->from;
