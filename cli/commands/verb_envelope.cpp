@@ -36,7 +36,7 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
   if (x->name == y->name) {
     return wrong_usage(
         "both axes vary the same parameter", "--y " + request.y,
-        "use two different parameters, such as --x gc-pause=0..20s --y lease=1s..30s");
+        "use two different parameters, such as --x pause=0..20s --y lease=1s..30s");
   }
   InterruptScope interrupt;
   EnvelopeOptions options;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"
+#include "core/fault_name.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/default_faults.hpp"
@@ -33,7 +34,7 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
   for (const std::string& service : request.services)
     flag("--service", deployment::without_secrets(service));
   std::vector<std::string> names = request.faults;
-  std::ranges::replace(names, std::string("gc-pause"), std::string("pause"));  // as in the manual
+  for (std::string& name : names) name = shown_name_of_fault(name);
   const std::string faults = fmt::format("{}", fmt::join(names, ","));
   if (!faults.empty()) flag("--faults", faults == default_faults_name ? "default" : faults);
   flag("--fault-every", request.fault_every);

@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "backends/backend.hpp"
+#include "core/fault_name.hpp"
 #include "core/program_settings.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/contained.hpp"
 #include "harness/directed/window_search.hpp"
 #include "harness/run.hpp"
@@ -170,6 +172,17 @@ std::optional<Scenario> with_token_lock(const Scenario& scenario) {
   return problems_of(changed).empty() ? std::optional(changed) : std::nullopt;
 }
 
+/// The --set for a lease that is not the default. The test derives the other timeouts from it.
+std::string lease_flag_of(const Scenario& scenario) {
+  const Backend* const lock = find_backend(scenario.lock);
+  if (lock == nullptr) return "";
+  const Settings defaults(lock->parameters);
+  const std::vector<Settings::Entry>& entries = scenario.lock_settings.entries();
+  const auto lease = std::ranges::find(entries, lock->lease, &Settings::Entry::name);
+  if (lease == entries.end() || std::ranges::count(defaults.entries(), *lease) > 0) return "";
+  return " --set " + shell_word(lease->name + "=" + to_text(lease->value));
+}
+
 /// Repeats the run with the new resource if that is the only change, and else tests the new setup.
 std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
                         const Scenario& fixed, const std::string& again) {
@@ -180,13 +193,11 @@ std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagno
     return fmt::format("{} --resource {}", again, resource);
   }
   std::set<std::string> kinds;
-  for (const std::size_t fault : diagnosis.faults) {
-    const std::string& kind = original.faults[fault].kind;
-    kinds.insert(kind == "gc-pause" ? "pause" : kind);
-  }
+  for (const std::size_t fault : diagnosis.faults)
+    kinds.insert(shown_name_of_fault(original.faults[fault].kind));
   if (kinds.empty() || original.workload != "counter") return "";
-  return fmt::format("lockstep test {} --resource {} --faults {}", fixed.lock, resource,
-                     fmt::join(kinds, ","));
+  return fmt::format("lockstep test {} --resource {} --faults {}{}", fixed.lock, resource,
+                     fmt::join(kinds, ","), lease_flag_of(fixed));
 }
 
 /// The closest setup in which the resource rejects a stale holder.

@@ -350,7 +350,7 @@ Result<Axis> parse_axis(const std::string& text, const Scenario& base) {
   const std::size_t equals = text.find('=');
   const std::size_t dots = text.find("..");
   if (equals == std::string::npos || dots == std::string::npos || dots < equals) {
-    return invalid("an axis needs a name and a range, such as gc-pause=0..20s");
+    return invalid("an axis needs a name and a range, such as pause=0..20s");
   }
   Axis axis;
   axis.name = text.substr(0, equals);

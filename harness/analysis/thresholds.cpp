@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "backends/backend.hpp"
+#include "core/fault_name.hpp"
 #include "core/resource_alias.hpp"
 #include "harness/contained.hpp"
 #include "harness/search/witness_pattern.hpp"
@@ -29,7 +30,7 @@ bool violates(const Scenario& scenario, const std::string& property) {
 /// "pause"; "pause of fault 2" where there are several of its kind.
 std::string name_of_fault(const Scenario& scenario, std::size_t index) {
   const std::string& kind = scenario.faults[index].kind;
-  std::string name = kind == "gc-pause" ? "pause" : kind;
+  std::string name = shown_name_of_fault(kind);
   std::replace(name.begin(), name.end(), '-', ' ');
   const auto alike = std::ranges::count(scenario.faults, kind, &Fault::kind);
   return alike > 1 ? fmt::format("{} of fault {}", name, index + 1) : name;

@@ -79,6 +79,13 @@ TEST_F(Margins, TheCommandOfAFixKeepsTheGivenLease) {
             "lockstep test etcd-mutex --faults pause --set lease=15s --resource fence-all");
 }
 
+TEST_F(Margins, TheCommandOfAFixWithAnotherLockKeepsTheGivenLease) {
+  const nlohmann::json result =
+      run_json({"test", "redis-setpx", "--faults", "pause", "--set", "lease=3s", "--quick"});
+  EXPECT_EQ(result.at("findings").at(0).at("fix").at("command"),
+            "lockstep test redis-fence-atomic --resource fence-all --faults pause --set lease=3s");
+}
+
 TEST_F(Margins, SeveralTargetsAppearSideBySide) {
   const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));
