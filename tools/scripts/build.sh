@@ -148,10 +148,12 @@ do_test() {
   for label in real browser; do
     [[ " ${sets[*]} " == *" $label "* ]] || left_out+=("$label")
   done
-  if [[ ${#left_out[@]} -gt 0 ]]; then
-    choice=(-LE "^($(IFS='|' && echo "${left_out[*]}"))\$")
-    say "Some tests are excluded. To run them, add: ${left_out[*]/#/--}"
+  [[ ${#left_out[@]} == 0 ]] || choice=(-LE "^($(IFS='|' && echo "${left_out[*]}"))\$")
+  if [[ -z ${LOCKSTEP_LONG_TESTS:-}${LOCKSTEP_REAL_TESTS:-}${LOCKSTEP_UPDATE:-} ]]; then
+    choice+=(-E "^($(grep '^[^#]' "$root/tests/slow_tests.txt" | paste -sd'|'))\$")
+    left_out+=(long)
   fi
+  [[ ${#left_out[@]} == 0 ]] || say "Some tests are excluded. To run them, add: ${left_out[*]/#/--}"
   run_tests "$root/build/$preset" "${choice[@]}" "$@"
 }
 
