@@ -11,8 +11,8 @@ foreach(directory playground core sim backends workloads checker nemesis formats
   lockstep_sources(found ${directory})
   list(APPEND sources ${found})
 endforeach()
-foreach(pattern playground/wasm/main harness/contention harness/distrust harness/problems
-    harness/quorum harness/recorder* harness/run formats/syntax/json_objects
+foreach(pattern playground/wasm/main harness/contention harness/directed_faults harness/distrust
+    harness/problems harness/quorum harness/recorder* harness/run formats/syntax/json_objects
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8
     formats/protocols/values reports/html/html reports/text/summary* reports/text/violation_words)
   file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${pattern}.cpp)
