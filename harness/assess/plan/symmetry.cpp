@@ -4,6 +4,8 @@
 #include <map>
 #include <ranges>
 
+#include "harness/assess/status/grant_evidence.hpp"
+
 namespace lockstep::assess {
 namespace {
 

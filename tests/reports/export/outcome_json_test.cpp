@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
