@@ -6,37 +6,20 @@
 #include <set>
 
 #include "core/violation.hpp"
+#include "harness/assess/status/stale_holders.hpp"
 
 namespace lockstep {
 namespace {
 
 using reports::LibraryResult;
 
-/// Whether another client acquired the same lock during this hold.
-bool was_displaced(const Record& record, const Belief& hold) {
-  return std::ranges::any_of(record.beliefs, [&](const Belief& other) {
-    return other.process != hold.process && other.lock == hold.lock && hold.from < other.from &&
-           other.from < hold.to;
-  });
-}
-
-bool wrote_between(const Record& record, std::int64_t process, WorldTime from, WorldTime to) {
-  return std::ranges::any_of(record.resource, [&](const ResourceEvent& event) {
-    return event.process == process && event.access.write && event.access.accepted &&
-           event.at > from && event.at < to;
-  });
-}
-
 /// When the client learned that it had lost the lock: before it wrote, afterwards, or never.
 reports::LossNotice loss_notification(const Record& record, const Belief& displaced) {
   using reports::LossNotice;
   if (displaced.end == BeliefEnd::crashed)
     return LossNotice::in_time;  // the loss ended its program
-  if (displaced.end == BeliefEnd::told) {
-    return wrote_between(record, displaced.process, displaced.from, displaced.to)
-               ? LossNotice::late
-               : LossNotice::in_time;
-  }
+  if (displaced.end == BeliefEnd::told)
+    return assess::wrote_during(record, displaced) ? LossNotice::late : LossNotice::in_time;
   const auto answer = std::ranges::find_if(record.history, [&displaced](const Op& op) {
     return op.process == displaced.process && op.f == "release" && op.time >= displaced.to &&
            op.type != OpType::invoke;
@@ -48,7 +31,7 @@ reports::LossNotice loss_notification(const Record& record, const Belief& displa
 std::set<reports::LossNotice> notices_in(const Record& record) {
   std::set<reports::LossNotice> notices;
   for (const Belief& hold : record.beliefs) {
-    if (hold.end != BeliefEnd::run_ended && was_displaced(record, hold))
+    if (hold.end != BeliefEnd::run_ended && assess::was_displaced(record, hold))
       notices.insert(loss_notification(record, hold));
   }
   return notices;
@@ -143,6 +126,8 @@ void excuse_stuck_lock(reports::TestReport& report) {
 }
 
 reports::LossNotice earliest_notice(const FinishedTest& test) {
+  // The test keeps the runs with the most damage, in which the holder's check came too early.
+  if (test.search.saw_timely_loss_notice) return reports::LossNotice::in_time;
   std::set<reports::LossNotice> notices;
   for (const assess::Condition& condition : test.search.planned) {
     const auto run = test.search.failed_runs.find(std::string(condition.summary));

@@ -19,7 +19,7 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test);
 /// that does not claim to free such a lock.
 void excuse_stuck_lock(reports::TestReport& report);
 
-/// The earliest notice that a stale holder got in the test's failing runs.
+/// The earliest notice that a stale holder got in the test's runs.
 reports::LossNotice earliest_notice(const FinishedTest& test);
 
 /// What the test says about the library.

@@ -8,6 +8,7 @@
 #include "harness/assess/plan/profile.hpp"
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/preconditions.hpp"
+#include "harness/assess/status/stale_holders.hpp"
 #include "harness/injection/cluster_faults.hpp"
 #include "harness/isolation/divergence.hpp"
 
@@ -145,6 +146,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
                                                         : has_competition_for_data(outcome.record);
   result.reached_limit = has_reached_limit(outcome.record);
+  result.has_timely_loss_notice = type.is_program && has_timely_loss_notice(outcome.record);
   const bool has_tested_lease = type.is_program || outcome.record.grant_timeout == type.lease;
   if (has_tested_lease && trial.conditions.front().id == FaultId::client_crash)
     result.blocked = time_blocked_by_crash(outcome.record);
@@ -186,6 +188,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   events += result.events;
   saw_contention = saw_contention || result.is_contended;
   reached_limit |= result.is_contended && result.reached_limit;
+  saw_timely_loss_notice |= result.has_timely_loss_notice;
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
   keep_first(unmet, result.unmet);

@@ -31,6 +31,7 @@ struct TrialResult {
   std::string unmet{};  // a required attempt that lacked its precondition twice
   TestEvidence evidence{};
   bool rejected_a_write = false;
+  bool has_timely_loss_notice = false;
   bool reached_limit = true;          // of holders
   std::optional<Duration> blocked{};  // after the crash of a holder
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
@@ -64,6 +65,7 @@ struct Findings {
   std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
   bool saw_contention = false;
   bool reached_limit = false;
+  bool saw_timely_loss_notice = false;
   std::optional<Duration> blocked;  // the longest
   bool was_stopped = false;         // the search ended before its work was done
   bool has_all_rounds = false;      // that a pass needs

@@ -213,10 +213,13 @@ TEST_F(Libraries, ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
   const std::string plain = ":\n        change()";
   file("mine.py", program.replace(program.find(plain), plain.size(),
                                   " as lock:\n        change(lock.owned, client.incr('token'))"));
-  const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", "work", "--json"});
-  const Json row = Json::parse(ran.out)["libraries"][0];
-  EXPECT_EQ(row["loss_notice"], "in time") << row;
-  EXPECT_EQ(row["fencing_tokens"], true);
+  // The worst pause comes after the check, so only the other pauses show the notice.
+  for (const char* fault : {"work", "pause"}) {
+    const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", fault, "--json"});
+    const Json row = Json::parse(ran.out)["libraries"][0];
+    EXPECT_EQ(row["loss_notice"], "in time") << row;
+    EXPECT_EQ(row["fencing_tokens"], true);
+  }
 }
 
 TEST_F(Libraries, ASlowReplyToACheckOfTheLockIsNoLongWork) {
