@@ -14,7 +14,7 @@ namespace {
 const std::string csv =
     "\nprocess,type,f,value,error\n0,invoke,cas,[1 2],\n0,info,cas,,\"lost,\n\"\"for\"\" good\"\n"
     "\n1,invoke,read,,\n1,ok,read,a\"b,\n2,invoke,read,,";
-const std::string log =
+const std::string log_lines =
     "INFO  jepsen.core - begins\nINFO  jepsen.util - 3\t:invoke\t:cas\t[1 2]\n"
     "INFO  jepsen.util - 3\t:info\t:cas\t:timed-out\nERROR oh\njava.lang.Oh\n";
 const std::string lines =
@@ -58,7 +58,7 @@ RC_GTEST_PROP(HistoryStream, ReadsPiecesAsTheWholeFile, ()) {
   const History history = any_history();
   std::string enclosed = write_history_edn(history);
   const std::string text =
-      *rc::gen::element(csv, log, lines, enclosed, enclosed + " {:more 1}",
+      *rc::gen::element(csv, log_lines, lines, enclosed, enclosed + " {:more 1}",
                         write_history_jsonl(history), csv + ",\"", lines + "[");
   const auto sizes = *rc::gen::container<std::vector<std::size_t>>(rc::gen::inRange(0, 40));
   RC_PRE(detect_history(text).has_value());
