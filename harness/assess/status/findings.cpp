@@ -198,8 +198,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
   add_tested(trial, result);
-  if (!result.symptom) return;
-  if (!is_due_to_pause(trial, *result.symptom)) add_failure(trial, result);
+  add_failure(trial, result);
   add_finding(trial, result);
 }
 
@@ -220,6 +219,7 @@ void Findings::add_tested(const Trial& trial, const TrialResult& result) {
 }
 
 void Findings::add_failure(const Trial& trial, const TrialResult& result) {
+  if (!result.symptom || is_due_to_pause(trial, *result.symptom)) return;
   const Symptom& symptom = *result.symptom;
   const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
   const auto [worst, is_first] = failures.try_emplace(fault, symptom);
@@ -231,6 +231,7 @@ void Findings::add_failure(const Trial& trial, const TrialResult& result) {
 }
 
 void Findings::add_finding(const Trial& trial, const TrialResult& result) {
+  if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =
