@@ -1,5 +1,5 @@
 #pragma once
-// What became of the holders whose lock another client acquired.
+// Finds the holders whose lock another client acquired, and whether they wrote or noticed the loss.
 
 #include "core/record.hpp"
 
