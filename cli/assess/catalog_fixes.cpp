@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "cli/assess/other_lock.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/catalog/defects.hpp"
@@ -74,13 +75,13 @@ class Recommender {
   }
 
  private:
-  static ScenarioRequest request_for(const Defect& defect) {
+  ScenarioRequest request_for(const Defect& defect) const {
     ScenarioRequest request;
     request.lock = defect.corrected;
     for (const auto& [name, value] : defect.settings)
       request.settings.push_back(fmt::format("{}={}", name, value));
     if (!defect.resource.empty()) request.resource = defect.resource;
-    return request;
+    return with_setup_of(job_.request.scenario, request);
   }
 
   /// Tries the corrected lock in the failing runs, and then under their faults, because different

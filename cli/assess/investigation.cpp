@@ -1,8 +1,10 @@
 #include "cli/assess/investigation.hpp"
 
+#include <functional>
 #include <tuple>
 
 #include "cli/assess/acceptance.hpp"
+#include "cli/assess/other_lock.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/run_files.hpp"
@@ -97,11 +99,17 @@ void Investigation::measure_margin() {
 }
 
 /// The test of this risk alone, with the user's settings. It is empty unless a lock was named.
-std::string Investigation::command_for_risk() const {
+std::string Investigation::command_for_risk(const std::string& lock) const {
   ScenarioRequest request = context_.job.request.scenario;
   if (finding_.kind != FindingKind::risk || request.lock != context_.job.options.base.lock ||
-      request.resource || find_fault_type(finding_.id) == nullptr)
+      find_fault_type(finding_.id) == nullptr)
     return "";
+  if (lock != request.lock) {
+    ScenarioRequest other;
+    other.lock = lock;
+    request = with_setup_of(request, other);
+  }
+  request.resource.reset();  // The fix adds its own.
   request.faults = {finding_.id};
   return "lockstep test" + words_of(request, true);
 }
@@ -122,7 +130,7 @@ Outcome Investigation::explained_run() {
     const NamedScenario* const known = known_bug_of(outcome.scenario);
     add_counterfactuals(outcome,
                         known == nullptr ? nullptr : find_named_scenario(known->name + "-fixed"),
-                        command_for_risk());
+                        std::bind_front(&Investigation::command_for_risk, this));
     return outcome;
   }
   find_needed_faults(outcome, [&](const Scenario& other) { return reduction_.outcome_of(other); });

@@ -46,7 +46,7 @@ class Investigation {
   Outcome take_run() { return std::move(run_); }
 
  private:
-  std::string command_for_risk() const;
+  std::string command_for_risk(const std::string& lock) const;
   Outcome explained_run();
 
   InvestigationContext& context_;

@@ -73,7 +73,8 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
   return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
 }
 
-void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std::string& again) {
+void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed,
+                         const CommandWithLock& again) {
   const bool is_repeatable = outcome.failure.empty() && outcome.diverged.empty();
   const bool is_cluster = !outcome.record.cluster.groups.empty();
   const std::uint64_t most_events = is_cluster ? most_cluster_events_again : most_events_again;

@@ -7,6 +7,7 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/output/folder.hpp"
 #include "core/outcome.hpp"
+#include "harness/analysis/counterfactual.hpp"
 #include "harness/contained.hpp"
 #include "reports/html/timeline.hpp"
 #include "reports/report.hpp"
@@ -25,10 +26,10 @@ std::string written(const Report& report, const Outcome& outcome,
 ExitCode code_of(const Outcome& outcome, bool violation_expected);
 
 /// Repeats the run to find the faults that its failure needs, and to verify a fix. Set
-/// Outcome::kept_for first. `fixed` is the fixed version of a saved scenario, and `again` is the
-/// command that repeats the run. Does nothing for a run that is too long to be repeated.
+/// Outcome::kept_for first. `fixed` is the fixed version of a saved scenario, and `again` gives
+/// the command of a fix. Does nothing for a run that is too long to be repeated.
 void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed = nullptr,
-                         const std::string& again = {});
+                         const CommandWithLock& again = {});
 
 /// What the page of this saved scenario's run tells beside it: where the bug comes from, and the
 /// same run with its fix.

@@ -183,15 +183,14 @@ std::string lease_flag_of(const Scenario& scenario) {
   return " --set " + shell_word(lease->name + "=" + to_text(lease->value));
 }
 
-/// Repeats the run with the new resource if that is the only change, and else tests the new setup.
+/// Tests the fixed setup, with the user's options if they are known.
 std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
-                        const Scenario& fixed, const std::string& again) {
+                        const Scenario& fixed, const CommandWithLock& again) {
   const std::string_view resource =
       fixed.resource == ResourcePolicy::fence_all ? "fence-all" : "same-store";
   const Scenario& original = outcome.scenario;
-  if (!again.empty() && fixed.lock == original.lock && original.resource == ResourcePolicy::none) {
-    return fmt::format("{} --resource {}", again, resource);
-  }
+  const std::string typed = again ? again(fixed.lock) : "";
+  if (!typed.empty()) return fmt::format("{} --resource {}", typed, resource);
   std::set<std::string> kinds;
   for (const std::size_t fault : diagnosis.faults)
     kinds.insert(shown_name_of_fault(original.faults[fault].kind));
@@ -202,7 +201,7 @@ std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagno
 
 /// The closest setup in which the resource rejects a stale holder.
 std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
-                                    const std::string& again) {
+                                    const CommandWithLock& again) {
   const Record& record = outcome.record;
   const bool has_tokens =
       std::ranges::any_of(record.beliefs, [](const Belief& belief) { return belief.token != 0; });
@@ -224,7 +223,7 @@ std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagn
 /// A lock that a connection holds ends with its server, whatever the server writes to disk. Data in
 /// the same store is safe from that.
 std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
-                                       const std::string& again) {
+                                       const CommandWithLock& again) {
   const Scenario& original = outcome.scenario;
   const Claims& claims = outcome.record.claims;
   if (!claims.held_by_connection || !claims.guarded_store) return std::nullopt;
@@ -259,7 +258,8 @@ void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scen
   directed::test_cause(outcome, run);
 }
 
-void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again) {
+void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
+               const CommandWithLock& again) {
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
   const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
   if (!failure || !diagnosis) return;

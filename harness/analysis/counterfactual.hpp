@@ -17,6 +17,9 @@ struct KnownFix {
   std::string command;  // runs `scenario`
 };
 
+/// Returns the user's command with this lock in it, or an empty text if there is no such command.
+using CommandWithLock = std::function<std::string(const std::string& lock)>;
+
 /// Reduces the faults to a set that still causes the explained failure, and adds a counterfactual
 /// for each fault that it decided. Needs at most about 12 runs of real programs, or 50 others.
 /// It then tests the cause of a broken invariant.
@@ -25,8 +28,8 @@ void find_needed_faults(Outcome& outcome);
 void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run);
 
 /// Runs the known fix, or else fencing if the diagnosis recommends it, and adds the result. Its
-/// Counterfactual::change is the command that runs the fix, or is empty. `again` is the command
-/// that repeats the outcome's own run, if that is known.
-void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again);
+/// Counterfactual::change is the command that runs the fix, or is empty. `again` may be null.
+void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
+               const CommandWithLock& again);
 
 }  // namespace lockstep

@@ -79,11 +79,17 @@ TEST_F(Margins, TheCommandOfAFixKeepsTheGivenLease) {
             "lockstep test etcd-mutex --faults pause --set lease=15s --resource fence-all");
 }
 
-TEST_F(Margins, TheCommandOfAFixWithAnotherLockKeepsTheGivenLease) {
-  const nlohmann::json result =
-      run_json({"test", "redis-setpx", "--faults", "pause", "--set", "lease=3s", "--quick"});
-  EXPECT_EQ(result.at("findings").at(0).at("fix").at("command"),
-            "lockstep test redis-fence-atomic --resource fence-all --faults pause --set lease=3s");
+TEST_F(Margins, TheCommandOfAFixWithAnotherLockKeepsTheGivenSetupAndPasses) {
+  for (const char* lock : {"redis-setpx", "redlock"}) {
+    const nlohmann::json result =
+        run_json({"test", lock, "--faults", "pause", "--clients", "2", "--set", "lease=6s", "--set",
+                  "work_max=1s", "--quick"});
+    const std::string command = result.at("findings").at(0).at("fix").at("command");
+    EXPECT_THAT(command, HasSubstr("--clients 2 --set lease=6s --set work_max=1s"));
+    std::vector<std::string> words = split_at(command + " --quick", " ");
+    words.erase(words.begin());
+    EXPECT_EQ(lockstep_with(words).code, ExitCode::met) << command;
+  }
 }
 
 TEST_F(Margins, SeveralTargetsAppearSideBySide) {
