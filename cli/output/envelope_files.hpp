@@ -24,7 +24,7 @@ std::string tell(const EnvelopeReport& report);
 std::string json_of(const EnvelopeReport& report);
 /// One HTML file that needs nothing else.
 std::string page_of(const EnvelopeReport& report);
-/// The answer: "Safe in the tested runs if the lease is longer than the gc-pause ..."
+/// The answer: "Safe in the tested runs if the lease is longer than the pause ..."
 std::string lead_of(const EnvelopeReport& report);
 
 /// envelope.json, envelope.html, and, where the line was found, safe.toml and unsafe.toml: two

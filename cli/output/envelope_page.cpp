@@ -109,8 +109,8 @@ std::string lead_of(const EnvelopeReport& report) {
     if (!found.empty()) lines.push_back({column.x, found.front()});
   }
   if (lines.empty()) return "Safe at some points, and unsafe at others.";
-  const std::string& x = envelope.x.label();
-  const std::string& y = envelope.y.label();
+  const std::string x = envelope.x.label();
+  const std::string y = envelope.y.label();
   const bool above = lines.front().at.safe > lines.front().at.unsafe;
   const std::int64_t step =
       (envelope.y.high - envelope.y.low) / std::max<std::int64_t>(report.options.steps, 1);

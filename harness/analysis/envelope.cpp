@@ -319,7 +319,8 @@ std::vector<std::string> axes_for(const Scenario& scenario, const std::string& l
     const auto fault = std::ranges::find(scenario.faults, axis.kind, &Fault::kind);
     if (fault == scenario.faults.end()) continue;
     if (axis.length && fault->lasts > Duration::zero()) {
-      axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(fault->lasts * 2)));
+      axes.push_back(
+          fmt::format("{}=0..{}", shown_name_of_fault(axis.kind), one_word(fault->lasts * 2)));
     } else if (axis.percent == 0 && !axis.length && fault->amount != 0) {
       const Duration most(std::abs(fault->amount) * 2);
       axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(most)));
@@ -342,7 +343,7 @@ std::vector<std::string> axes_for(const Scenario& scenario, const std::string& l
 
 std::vector<std::string> axis_words() {
   std::vector<std::string> words;
-  for (const FaultAxis& axis : fault_axes) words.emplace_back(axis.kind);
+  for (const FaultAxis& axis : fault_axes) words.push_back(shown_name_of_fault(axis.kind));
   return words;
 }
 

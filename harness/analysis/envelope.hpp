@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/fault_name.hpp"
 #include "core/result.hpp"
 #include "core/scenario.hpp"
 #include "harness/contained.hpp"
@@ -22,8 +23,8 @@ struct Axis {
   std::int64_t low = 0;  // in ns, ppb, millionths, or as the setting counts
   std::int64_t high = 0;
 
-  /// The name in text. For a fault, it is the name in `lockstep list faults`.
-  const std::string& label() const { return fault.empty() ? name : fault; }
+  /// The name in text.
+  std::string label() const { return fault.empty() ? name : shown_name_of_fault(fault); }
   /// "4.2%", "3.5 s", "7".
   std::string told(std::int64_t value) const;
   /// The value so many `parts` of the way from low to high.
@@ -36,7 +37,7 @@ Result<Axis> parse_axis(const std::string& text, const Scenario& base);
 /// `lease`, or else the size of another fault; each from nothing to twice of what it is. Empty: it
 /// has no two such numbers.
 std::vector<std::string> axes_for(const Scenario& scenario, const std::string& lease);
-/// The faults that can be an axis: "gc-pause", "crash", ...
+/// The faults that can be an axis: "pause", "crash", ...
 std::vector<std::string> axis_words();
 
 struct EnvelopeOptions {
