@@ -41,12 +41,24 @@ class MarginSearch {
     if (size == 0) return margin;
     const Outcome first = run_(margin ? resized(scenario, size) : scenario);
     if (!is_exposed(first)) return margin;
-    const auto fails = [&](std::int64_t smaller) { return fails_at(scenario, smaller); };
+    std::int64_t smallest_unsafe = size;
+    std::int64_t smallest_unknown = size;
+    const auto fails = [&](std::int64_t smaller) {
+      const Status status = status_at(scenario, smaller);
+      if (status == Status::violated) smallest_unsafe = std::min(smallest_unsafe, smaller);
+      if (status == Status::unknown) smallest_unknown = std::min(smallest_unknown, smaller);
+      return status != Status::holds;
+    };
     std::int64_t safe =
         last_passing(sizes_below(size), fails, guesses(first, size, silence)).value_or(0);
     // A failure that needs a coincidence may come back at a smaller size.
     while (safe / 2 >= smallest() && fails(safe / 2))
       safe = last_passing(sizes_below(safe / 2), fails).value_or(0);
+    // Near the margin, a little CPU time leaves a run without a result. That is no pass, but the
+    // margin is still known if a size up to a tenth larger fails.
+    if (smallest_unknown < smallest_unsafe &&
+        (smallest_unknown <= relied_on_ || !fails_above(scenario, safe, smallest_unsafe)))
+      is_conclusive_ = false;
     return safe;
   }
 
@@ -128,18 +140,23 @@ class MarginSearch {
     return scenario;
   }
 
-  bool fails_at(const Scenario& scenario, std::int64_t size) {
-    if (!is_conclusive()) return true;
+  bool fails_above(const Scenario& scenario, std::int64_t safe, std::int64_t known_unsafe) {
+    const std::int64_t size = safe + safe / 10;
+    return known_unsafe <= size || (safe > 0 && status_at(scenario, size) == Status::violated);
+  }
+
+  Status status_at(const Scenario& scenario, std::int64_t size) {
+    if (!is_conclusive()) return Status::unknown;
     const Outcome outcome = run_(resized(scenario, size));
-    if (is_exposed(outcome) || overrun_of(outcome, size) > 0s) return true;
+    if (is_exposed(outcome) || overrun_of(outcome, size) > 0s) return Status::violated;
     // A lease that no request shows may have expired after the late rivals were refused.
     if (Order order = order_in(scenario); order.rival_lead > 0s) {
       order.rival_lead = 10ms;
-      if (is_exposed(run_(with_order(resized(scenario, size), order)))) return true;
+      if (is_exposed(run_(with_order(resized(scenario, size), order)))) return Status::violated;
     }
-    is_conclusive_ = outcome.failure.empty() && outcome.gave_up.empty();
+    if (!outcome.failure.empty() || !outcome.gave_up.empty()) return Status::unknown;
     holds_[size] = longest_hold_in(outcome.record);
-    return false;
+    return Status::holds;
   }
 
   const FaultScale& scale_;
