@@ -26,7 +26,7 @@ constexpr AnomalyWords anomaly_words[] = {
      "{a} read {object} before {b}'s change took effect, and wrote {target} after {b} had "
      "invalidated or replaced it"},
     {Anomaly::write_skew, "write-skew", "Write skew",
-     "{a} and {b} each wrote, and each had a read that missed the other's write to {object}"},
+     "{a} and {b} each wrote, and each had a read that missed the other's write to {either}"},
     {Anomaly::check_then_act, "check-then-act", "Check-then-act race",
      "{a} read {object}, {b} changed it, and {a} then wrote {target} without seeing that change"},
     {Anomaly::write_order, "write-order", "Writes in opposite orders",

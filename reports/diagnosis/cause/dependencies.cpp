@@ -106,8 +106,14 @@ bool inserts_twice(const Dependency& out, const Dependency& back) {
          found_nothing(*back.earlier);
 }
 
-bool writes_same_row(const Dependency&, const Dependency& back) {
-  return share_row(*back.earlier, *back.later);
+/// A check is stale only if the change that it missed came before the write that relies on it.
+bool acts_on_stale_check(const Dependency& out, const Dependency& back) {
+  return share_row(*back.earlier, *back.later) && out.later->at <= back.later->at;
+}
+
+/// The rival's write is gone, so it does not matter what the rival had read for it.
+bool replaces_later_write(const Dependency&, const Dependency& back) {
+  return share_row(*back.earlier, *back.later) && overwrites(*back.later, *back.earlier);
 }
 
 bool writes_other_rows(const Dependency& out, const Dependency& back) {
@@ -129,8 +135,9 @@ constexpr CycleName cycle_names[] = {
     {Anomaly::lost_update, EdgeKind::read_write, EdgeKind::write_write, loses_write},
     {Anomaly::double_insert, EdgeKind::read_write, EdgeKind::read_write, inserts_twice},
     {Anomaly::stale_cache, EdgeKind::read_write, EdgeKind::write_write, fills_cache},
-    {Anomaly::check_then_act, EdgeKind::read_write, EdgeKind::write_write, writes_same_row},
+    {Anomaly::check_then_act, EdgeKind::read_write, EdgeKind::write_write, acts_on_stale_check},
     {Anomaly::write_skew, EdgeKind::read_write, EdgeKind::read_write, writes_other_rows},
+    {Anomaly::write_order, EdgeKind::write_write, EdgeKind::write_write, replaces_later_write},
     {Anomaly::read_skew, EdgeKind::read_write, EdgeKind::write_read, is_any_cycle},
     {Anomaly::write_order, EdgeKind::write_write, EdgeKind::write_write, is_any_cycle}};
 
@@ -264,6 +271,8 @@ Cause cause_of(const Conflict& conflict) {
               .stores = stores_of(conflict),
               .units = {conflict.out.from, conflict.out.to},
               .facts = {{"object", first.object()}, {"target", last.object()}}};
+  cause.facts["either"] = first.object();
+  if (last.object() != first.object()) cause.facts["either"] += " or " + last.object();
   for (const Touch& read : conflict.out.to->reads) {
     if (read.event->shape == first.event->shape && may_meet(read, first)) cause.marks[read.event];
   }

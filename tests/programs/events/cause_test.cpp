@@ -155,6 +155,26 @@ TEST_F(Causes, WritesToDifferentRowsAfterOneCountAreWriteSkew) {
   EXPECT_EQ(cause(), "write-skew/no-lock");
 }
 
+TEST_F(Causes, WriteSkewAcrossTwoTablesNamesBoth) {
+  sql(1, "SELECT c FROM savings WHERE id = 1", "5");
+  sql(2, "SELECT c FROM checking WHERE id = 1", "5");
+  sql(2, "UPDATE savings SET c = 0 WHERE id = 1", "UPDATE 1");
+  sql(1, "UPDATE checking SET c = 0 WHERE id = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "write-skew/no-lock");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("savings or checking"));
+}
+
+TEST_F(Causes, AReadIsNotBlamedForMissingAChangeThatCameAfterItsUnitsWrites) {
+  sql(1, "UPDATE orders SET c = 1 WHERE id = 1", "UPDATE 1");
+  sql(2, "SELECT c FROM invoices WHERE id = 1", "0");
+  sql(2, "SELECT c FROM orders WHERE id = 1", "1");
+  sql(2, "UPDATE orders SET c = 2 WHERE id = 1", "UPDATE 1");
+  sql(2, "UPDATE invoices SET c = 2 WHERE id = 1", "UPDATE 1");
+  sql(1, "UPDATE invoices SET c = 1 WHERE id = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "write-order/no-lock");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("app-1 came before app-2 at orders"));
+}
+
 TEST_F(Causes, AValueThatIsCachedAfterItsInvalidationIsAStaleCacheEntry) {
   sql(1, "SELECT price FROM items WHERE id = 1", "5");
   sql(2, "UPDATE items SET price = 6 WHERE id = 1", "UPDATE 1");
