@@ -36,6 +36,7 @@ std::string items_text(const ItemCounts& items, int sign) {
       parts.resize(most_shown_fields);
       parts.emplace_back("...");
     }
+    if (fields.empty()) parts.emplace_back("a row whose values are not compared");
     texts.push_back(fmt::format("{}({})",
                                 count * sign > 1 ? fmt::format("{} times ", count * sign) : "",
                                 fmt::join(parts, ", ")));
