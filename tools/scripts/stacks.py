@@ -35,6 +35,10 @@ class Stack:
     has_lease: bool = False  # The right program may then be a RISK.
 
 
+# `./dev test --real` compares Lockstep's reading of Compose files with this program's.
+COMPOSE = Stack("Docker Compose", version="", prefix="compose", packages="docker-compose")
+
+
 def install(stack: Stack) -> dict[str, str]:
     """Returns the environment in which the stack's programs come first."""
     prefix = INSTALLED / stack.prefix
@@ -101,6 +105,8 @@ def main() -> int:
     options = parser.parse_intermixed_args()
     if unknown := set(options.names) - set(stacks):
         parser.error(f"unknown name {min(unknown)}. Choose from: {' '.join(stacks)}")
+    if not options.names:
+        install(COMPOSE)
     has_failed = False
     for name in options.names or stacks:
         # Bun lists every directory above its project, and /tmp changes all the time.
