@@ -69,6 +69,30 @@ std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free) {
   return heartbeats;
 }
 
+std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free) {
+  const Trace& trace = fault_free.trace;
+  const std::vector<std::string> servers = node_names(fault_free.scenario).servers;
+  std::vector<Heartbeat> heartbeats;
+  for (const Belief& hold : fault_free.record.beliefs) {
+    if (hold.end == BeliefEnd::run_ended || hold.to > fault_free.record.healed_at) continue;
+    const std::string& holder =
+        fault_free.record.processes.at(static_cast<std::size_t>(hold.process));
+    Heartbeat riskiest{holder, hold.from, 0s, hold.to};
+    WorldTime previous{};
+    for (const TraceEntry& entry : trace.entries) {
+      if (entry.at >= hold.to) break;
+      if (entry.kind != TraceKind::send || trace.nodes[entry.node] != holder ||
+          std::ranges::count(servers, trace.nodes[entry.peer]) == 0)
+        continue;
+      const Duration silence = entry.at - std::exchange(previous, entry.at);
+      if (entry.at > hold.from && silence > riskiest.silence * 11 / 10)
+        riskiest = {holder, entry.at, silence, hold.to};
+    }
+    if (riskiest.silence > 0s) heartbeats.push_back(riskiest);
+  }
+  return heartbeats;
+}
+
 Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free) {
   fault.when = {.at = heartbeat.sent - 1ms};
   std::ranges::replace(fault.targets, std::string("self"), heartbeat.client);

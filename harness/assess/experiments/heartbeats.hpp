@@ -20,6 +20,10 @@ struct Heartbeat {
 /// request is known to renew the lock, any that the holder sends to the lock's server may do so.
 std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free);
 
+/// For each hold in a model's traced run without faults, the holder's message to a server after the
+/// longest silence. Any message keeps a session alive.
+std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free);
+
 /// The scenario of that run, in which the fault begins just before the heartbeat is sent.
 Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free);
 

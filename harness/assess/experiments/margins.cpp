@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 #include <map>
+#include <utility>
 
 #include "core/cancellation.hpp"
 #include "core/order.hpp"
@@ -11,6 +12,7 @@
 #include "harness/analysis/thresholds.hpp"
 #include "harness/assess/experiments/heartbeats.hpp"
 #include "harness/assess/status/exposure.hpp"
+#include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/shrink/shrinking.hpp"
 
@@ -168,15 +170,34 @@ class MarginSearch {
   bool is_conclusive_ = true;
 };
 
+/// A session's heartbeat need not be a step of its protocol, so a run without faults must find it.
+std::optional<std::int64_t> lowered_at_heartbeat(MarginSearch& search, const FaultScale& scale,
+                                                 std::optional<std::int64_t> safe, Scenario run) {
+  const std::vector<Fault> faults = std::exchange(run.faults, {});
+  const auto fault = std::ranges::find(faults, scale.kind, &Fault::kind);
+  if (fault == faults.end() || !search.is_conclusive()) return safe;
+  const Outcome fault_free = watched_run(run, {.trace = true});
+  const std::vector<Heartbeat> heartbeats = session_heartbeats(fault_free);
+  if (heartbeats.empty() || is_exposed(fault_free)) return safe;
+  // A server may expire sessions only at intervals, so the seeds take turns at the holds.
+  const Heartbeat& one = heartbeats[run.seed % heartbeats.size()];
+  return search.lowered(safe, with_fault_before(one, *fault, fault_free), one.silence);
+}
+
 /// A margin depends on the work, so all holds get the same: the shortest with which a run fails.
 std::optional<Margin> margin_of_model(MarginSearch& search, const FaultScale& scale,
-                                      const std::vector<Scenario>& runs) {
+                                      const LockType& type, const std::vector<Scenario>& runs) {
+  const bool stops_heartbeats = type.lifetime != GrantLifetime::lease &&
+                                (scale.id == FaultId::pause || scale.id == FaultId::partition);
   std::set<Duration> lengths;
   for (const Scenario& run : runs) lengths.insert(run.workload_settings.duration("work_max"));
   const bool varies_work = scale.size == FaultScale::Size::work;
   for (const Duration work : lengths) {
     std::optional<std::int64_t> safe;
-    for (const Scenario& run : runs) safe = search.lowered(safe, with_work(run, work));
+    for (const Scenario& run : runs) {
+      if (stops_heartbeats) safe = lowered_at_heartbeat(search, scale, safe, with_work(run, work));
+      safe = search.lowered(safe, with_work(run, work));
+    }
     if (safe) return Margin{.safe = *safe, .work = varies_work ? 0s : work};
   }
   return std::nullopt;
@@ -230,7 +251,7 @@ std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& fa
   MarginSearch search(scale, type, fault_free == nullptr ? 0s : longest_hold_in(fault_free->record),
                       relied_on, run);
   const std::vector<Scenario> runs = plan.margin_runs(scale.id);
-  std::optional<Margin> margin = margin_of_model(search, scale, runs);
+  std::optional<Margin> margin = margin_of_model(search, scale, type, runs);
   std::optional<std::int64_t> safe;
   if (!margin) {
     safe = type.is_program ? margin_of_program(search, scale, failing, fault_free)

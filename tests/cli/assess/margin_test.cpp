@@ -72,6 +72,13 @@ TEST_F(Margins, APartitionMayLastOnlyForWhatRemainsOfTheLeaseBeforeARenewal) {
   EXPECT_LE(margin, 6.1);
 }
 
+TEST_F(Margins, APauseMayLastOnlyForWhatRemainsOfASessionBeforeAHeartbeat) {
+  // The client pings every 5 s, so this work ends just after a ping.
+  const double margin = first_margin(run_json({"test", "zk-seq", "--faults", "pause", "--set",
+                                               "lease=15s", "--set", "work_max=5s", "--quick"}));
+  EXPECT_NEAR(margin, 10, 0.5);
+}
+
 TEST_F(Margins, TheCommandOfAFixKeepsTheGivenLease) {
   const nlohmann::json result =
       run_json({"test", "etcd-mutex", "--faults", "pause", "--set", "lease=15s", "--quick"});
