@@ -119,6 +119,7 @@ std::string text_of_draft(const AppDraft& draft) {
     text +=
         "\n[[load]]\n" +
         toml_line("get", "\"/\"", "name a request that changes data, such as post = \"/orders\"") +
+        "# body = '{\"item\": {n}}'  # {n} is the number of the request\n"
         "\n[test]\nserializable = true  # compares overlapping requests with their serial orders\n";
   }
   return text + example_invariant(draft);
