@@ -105,7 +105,7 @@ std::string race_sentence(const Investigation& run, const Cause& cause, const Un
   if (run.outcome.experiment->kind == ExperimentKind::overlap)
     overlap = "two of them overlap on one replica";
   if (run.failure.property == serializable_property)
-    return "no serial order leaves the data that remains if " + overlap + requests_sentence(cause);
+    return "the data matches no serial order if " + overlap + requests_sentence(cause);
   return fmt::format("one after the other, {} pass. They fail if {}",
                      cause.anomaly == Anomaly::unknown ? "these requests or jobs" : "they",
                      overlap);
