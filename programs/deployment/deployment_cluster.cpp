@@ -276,8 +276,10 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
       parts_->conductor ? parts_->conductor->complete(event_log) : UnitLog());
   for (const LoadGenerator::Origin& origin : parts_->load.origins())
     event_log.units->requests.push_back(origin.unit);
+  load_changed_data_ =
+      !log.requests.empty() && changed_checked_data(event_log, log.requests.front().sent);
   const std::string page = parts_->load.redirected_page();
-  if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {
+  if (!page.empty() && !load_changed_data_) {
     useless_redirect_ = fmt::format(
         "every request was redirected, for example to {}, and none wrote the data that is checked. "
         "If that is a login page, log in with the load's `setup`",
@@ -314,8 +316,12 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_) return problems;
   std::ranges::copy(parts_->deployment.warnings, std::back_inserter(problems.warnings));
   const std::vector<LoadRequest>& requests = parts_->load.requests();
+  // A fault may hit the only request that can succeed, such as the booking of the last seat. A test
+  // learns from its runs without faults whether the load works.
+  const bool may_all_fail =
+      !host().record.faults.empty() && (parts_->conductor || (is_in_test() && load_changed_data_));
   const bool none_succeeded =
-      !requests.empty() && (!parts_->conductor || host().record.faults.empty()) &&
+      !requests.empty() && !may_all_fail &&
       std::ranges::count(requests, RequestResult::succeeded, &LoadRequest::result) == 0;
   if (none_succeeded && recovery_.broken_replica.empty()) {
     const LoadRequest& first = requests.front();

@@ -104,6 +104,7 @@ class DeploymentCluster final : public Launcher {
   std::string grant_warning_;
   std::set<std::string> unreadable_services_;
   std::string useless_redirect_;
+  bool load_changed_data_ = false;
 };
 
 }  // namespace lockstep::deployment

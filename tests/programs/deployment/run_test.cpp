@@ -172,6 +172,18 @@ TEST_F(Deployments, AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
               StartsWith("FAIL"));
 }
 
+TEST_F(Deployments, AFaultMayHitTheOnlyRequestThatCanSucceed) {
+  const auto tested_with_status = [this](const std::string& status) {
+    const std::string app = deploy(redis,
+                                   server_with("def handle(n): return " + status +
+                                               " if call('SADD', 'sold', 1) == '1' else 409"),
+                                   load + "[[invariant]]\nredis = \"SCARD sold\"\nat_most = 1\n");
+    return said_by({"test", app, "--faults", "connection-reset", "--quick"});
+  };
+  EXPECT_THAT(tested_with_status("201"), StartsWith("PASS"));
+  EXPECT_THAT(tested_with_status("500"), StartsWith("UNKNOWN"));
+}
+
 TEST_F(Deployments, WhatWasNotObservedIsNeverAPass) {
   EXPECT_THAT(said_by({"run", deploy(redis, server_with("def handle(n): return 404"), counted)}),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("no request of the load succeeded")));
