@@ -10,4 +10,6 @@ if ! command -v "${3:-sh}" >/dev/null; then
   echo "skipped: this case is built with $3"
   exit 77
 fi
-exec /usr/bin/python3 "$here/../../bench/accuracy.py" "$1" "$here/shared_cases.toml" --only "$2" -j1
+# A case takes minutes, so its result is kept beside the program, to explain a failure.
+exec /usr/bin/python3 "$here/../../bench/accuracy.py" "$1" "$here/shared_cases.toml" --only "$2" -j1 \
+  --restart --save "$(dirname "$1")/shared-cases"
