@@ -222,6 +222,16 @@ TEST_F(Libraries, ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
   }
 }
 
+// The programs also report a loss if the resource fails, so no fault may make it fail.
+TEST_F(Libraries, NoFaultGivesATimelyNoticeToAProgramWithoutACheck) {
+  NEEDS("redis-py");
+  std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  std::filesystem::copy(example + "/redis-py.py", path("mine.py"));
+  const Ran ran = lockstep_with({"libraries", "--in", path(""), "--json"});
+  const Json row = Json::parse(ran.out)["libraries"][0];
+  EXPECT_EQ(row["loss_notice"], "late") << row;
+}
+
 TEST_F(Libraries, ASlowReplyToACheckOfTheLockIsNoLongWork) {
   NEEDS("redis-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
