@@ -56,8 +56,8 @@ class MarginSearch {
     // A failure that needs a coincidence may come back at a smaller size.
     while (safe / 2 >= smallest() && fails(safe / 2))
       safe = last_passing(sizes_below(safe / 2), fails).value_or(0);
-    // Near the margin, a little CPU time leaves a run without a result. That is no pass, but the
-    // margin is still known if a size up to a tenth larger fails.
+    // Near the margin, a little CPU time leaves a run without a result. That size is not safe,
+    // but the margin is still known if a size up to a tenth larger fails.
     if (smallest_unknown < smallest_unsafe &&
         (smallest_unknown <= relied_on_ || !fails_above(scenario, safe, smallest_unsafe)))
       is_conclusive_ = false;
