@@ -164,8 +164,8 @@ Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
     }
     if (!one.plan.empty() && !first.plan.empty() && one.plan != first.plan) {
       return fail(ErrorCode::invalid,
-                  "the shards made different plans, so their programs or their versions of "
-                  "Lockstep differ");
+                  "the shards made different plans. They need the same version of Lockstep, and "
+                  "the same files with the same paths and modification times");
     }
     by_shard.emplace(one.shard, i);
   }
