@@ -4,7 +4,6 @@
 
 #include "backends/backend.hpp"
 #include "cli/input/aliases.hpp"
-#include "workloads/workload.hpp"
 
 namespace lockstep {
 namespace {
@@ -18,10 +17,6 @@ Scenario lock_and_workload_of(const ScenarioRequest& request) {
 
 std::string parameter_set_by(const std::string& setting, const Scenario& scenario) {
   return resolve_setting_alias(setting.substr(0, setting.find('=')), scenario);
-}
-
-bool declares_parameter(const auto* owner, const std::string& name) {
-  return owner != nullptr && std::ranges::count(owner->parameters, name, &Parameter::name) > 0;
 }
 
 }  // namespace
@@ -42,12 +37,11 @@ ScenarioRequest with_setup_of(const ScenarioRequest& typed, ScenarioRequest othe
     if (parameter_set_by(setting, before) == old_lock->lease)
       setting.replace(0, setting.find('='), "lease");
     const std::string name = parameter_set_by(setting, after);
-    const bool exists = declares_parameter(new_lock, name) ||
-                        declares_parameter(find_workload(after.workload), name);
     const auto sets_it = [&](const std::string& one) {
       return parameter_set_by(one, after) == name;
     };
-    if (exists && std::ranges::none_of(own, sets_it)) other.settings.push_back(std::move(setting));
+    if (has_parameter(after, name) && std::ranges::none_of(own, sets_it))
+      other.settings.push_back(std::move(setting));
   }
   return other;
 }

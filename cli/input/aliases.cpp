@@ -8,6 +8,13 @@
 #include "workloads/workload.hpp"
 
 namespace lockstep {
+namespace {
+
+bool declares(const auto* owner, std::string_view name) {
+  return owner != nullptr && std::ranges::count(owner->parameters, name, &Parameter::name) > 0;
+}
+
+}  // namespace
 
 std::string resolve_fault_alias(const std::string& name) {
   if (find_fault_kind(name) != nullptr) return name;
@@ -15,13 +22,15 @@ std::string resolve_fault_alias(const std::string& name) {
   return name == "default" ? std::string(default_faults_name) : name;
 }
 
+bool has_parameter(const Scenario& scenario, const std::string& name) {
+  return declares(find_backend(scenario.lock), name) ||
+         declares(find_workload(scenario.workload), name);
+}
+
 std::string resolve_setting_alias(const std::string& name, const Scenario& scenario) {
-  const auto declares = [](const auto* owner, std::string_view setting) {
-    return owner != nullptr && std::ranges::count(owner->parameters, setting, &Parameter::name) > 0;
-  };
   const Backend* lock = find_backend(scenario.lock);
-  const bool is_taken = declares(lock, name) || declares(find_workload(scenario.workload), name);
-  if (is_taken || lock == nullptr || (name != "ttl" && name != "lease")) return name;
+  if (has_parameter(scenario, name) || lock == nullptr || (name != "ttl" && name != "lease"))
+    return name;
   if (declares(lock, "lease")) return "lease";
   return declares(lock, lock->lease) ? std::string(lock->lease) : name;
 }

@@ -12,6 +12,9 @@ namespace lockstep {
 /// Returns "gc-pause" for "pause", and the default fault set's identifier for "default".
 std::string resolve_fault_alias(const std::string& name);
 
+/// Whether the scenario's lock or workload has a setting with exactly this name.
+bool has_parameter(const Scenario& scenario, const std::string& name);
+
 /// Returns "lease" for "ttl" if the scenario's lock has a lease.
 std::string resolve_setting_alias(const std::string& name, const Scenario& scenario);
 

@@ -34,6 +34,14 @@ Variables read_headers(const Fields& fields) {
   return headers;
 }
 
+std::string read_body(const Fields& fields, std::string fallback) {
+  if (fields.has("body") && !fields.find("body")->is_string()) {
+    refuse(fields.place("body"), "body must be a quoted string",
+           R"(put JSON in single quotes, such as body = '{"item": 1}')");
+  }
+  return fields.text("body", std::move(fallback));
+}
+
 /// Reads the steps of one load in their order, so that each knows what has been captured.
 class StepReader {
  public:
@@ -42,7 +50,7 @@ class StepReader {
   HttpStep read(const Fields& fields, const Variables& shared_headers) {
     const std::string method = fields.one_of(http_methods);
     HttpStep step{in_upper_case(method), with_variables(fields.text(method), fields),
-                  with_variables(fields.text("body"), fields)};
+                  with_variables(read_body(fields, ""), fields)};
     const auto is_captured = [this](std::string_view text) {
       return std::ranges::any_of(
           captured_, [&](const std::string& name) { return text.starts_with("{" + name + "}"); });
@@ -215,7 +223,7 @@ void read_stub(const toml::node& node, NodeGroup& service) {
       refuse(route.place(method), "the path must start with /");
     stub.routes.push_back({in_upper_case(method), route.text(method),
                            static_cast<int>(route.number("status", 200, 599, 200)),
-                           route.text("body", "{}"), read_headers(route)});
+                           read_body(route, "{}"), read_headers(route)});
   }
 }
 

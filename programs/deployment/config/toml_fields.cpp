@@ -66,10 +66,7 @@ Place Fields::place(std::string_view key) const {
 std::string Fields::text(std::string_view key, std::string fallback) const {
   const toml::node* const value = find(key);
   if (value == nullptr) return fallback;
-  if (!value->is_string()) {
-    refuse(place(key), fmt::format("{} must be a quoted string", key),
-           key == "body" ? R"(put JSON in single quotes, such as body = '{"item": 1}')" : "");
-  }
+  if (!value->is_string()) refuse(place(key), fmt::format("{} must be a quoted string", key));
   return value->as_string()->get();
 }
 

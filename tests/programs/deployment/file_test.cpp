@@ -30,6 +30,8 @@ TEST(DeploymentFile, AMistakeGetsItsLineAndASuggestion) {
       {app + "replica = 3\n", 3, "\"replicas\""},
       {app + "[services]\ndb = \"postgress\"\n", 4, "\"postgres\""},
       {app + "[[load]]\npost = \"/\"\n", 4, "ready = { port"},
+      {app + "ready = { port = 80 }\n[[load]]\npost = \"/\"\nbody = { item = 1 }\n", 6,
+       "JSON in single quotes"},
       {app + "[[invariant]]\nsql = \"SELECT 1\"\n", 4, "[services]"},
       {app + "[[invariant]]\ncommand = \"ls\"\neach = \"at most onec\"\n", 5, "\"at most once\""},
       {"duration = 5\n" + app, 1, "with a unit"},
