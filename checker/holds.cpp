@@ -19,6 +19,7 @@ struct Owner {
   bool holding = false;
   std::uint64_t doubtful_from = forever;  // an indeterminate release was called here
   std::optional<std::size_t> doubtful{};  // that release
+  std::uint64_t unmatched_until = 0;      // the last return of a release that found no hold
 };
 
 bool same_owner(const Operation& a, const Operation& b) {
@@ -61,9 +62,12 @@ std::vector<CertainHold> certain_holds(const Operations& operations,
     Owner& owner = owners[name];
     if (operation.f() == "acquire") {
       end_hold(owner, operation.call, std::nullopt);
+      // Another process of the same owner may have released this grant before its reply arrived.
+      if (operation.call < owner.unmatched_until) continue;
       owner.holding = true;
       owner.holds.push_back({.owner = name, .acquire = i, .from = operation.ret});
     } else if (operation.outcome() == OpType::ok) {
+      if (!owner.holding) owner.unmatched_until = std::max(owner.unmatched_until, operation.ret);
       end_hold(owner, operation.call, i);
     } else if (operation.call < owner.doubtful_from) {
       owner.doubtful_from = operation.call;

@@ -42,15 +42,24 @@ std::string after(std::size_t operations) {
 
 void explain_stuck(Finding& finding, const Operations& operations, const std::string& state) {
   const Operation& last = operations[*finding.stuck];
-  assert(std::ranges::count(finding.order, *finding.stuck) == 0 && "it found no place");
   // What was open at the same time and found no place either says what the choices were.
   for (const auto i : finding.order) {
+    if (i == *finding.stuck) continue;
     const bool concurrent = operations[i].ret > last.call;
     if (concurrent || i == finding.order.back()) finding.conflict.push_back(i);
   }
   finding.conflict.push_back(*finding.stuck);
   sort_stably(finding.conflict,
               [&](auto a, auto b) { return operations[a].ret < operations[b].ret; });
+  // The order ends just before the operation returns, when its token or expiry is not yet known. It
+  // may contain the operation, and `state` is then not the state that the operation met.
+  if (std::ranges::count(finding.order, *finding.stuck) > 0) {
+    finding.explanation = fmt::format(
+        "{} is not possible in any order: it may have taken effect, but not with the result that "
+        "it returned",
+        describe(last));
+    return;
+  }
   finding.explanation = fmt::format("{} is not possible in any order: {}, {} is {}", describe(last),
                                     after(finding.order.size()),
                                     finding.key.empty() ? "the object" : finding.key, state);

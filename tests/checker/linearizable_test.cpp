@@ -220,6 +220,27 @@ TEST(FencedMutex, RefusesATokenThatDoesNotRise) {
   EXPECT_EQ(check(model("fenced-mutex"), history).value().status, Status::violated);
 }
 
+TEST(FencedMutex, ALateTokenCanContradictTheOnlyPossibleOrder) {
+  // Owner a releases before process 2 acquires, so the grant of a was the earlier one.
+  History history = history_of({
+      event(0, OpType::invoke, "acquire"),
+      event(1, OpType::invoke, "release"),
+      event(1, OpType::ok, "release"),
+      event(2, OpType::invoke, "acquire"),
+      event(2, OpType::ok, "acquire"),
+      event(0, OpType::ok, "acquire"),
+  });
+  history[0].owner = history[1].owner = "a";
+  history[4].token = 2;
+  history[5].token = 1;
+  EXPECT_EQ(check(model("fenced-mutex"), history).value().status, Status::holds);
+  history[5].token = 3;
+  const Finding finding = check(model("fenced-mutex"), history).value().findings.at(0);
+  EXPECT_EQ(finding.status, Status::violated);
+  EXPECT_THAT(finding.conflict, ::testing::ElementsAre(1u, 2u, 0u));
+  EXPECT_THAT(finding.explanation, ::testing::HasSubstr("not with the result that it returned"));
+}
+
 TEST(FencedMutex, DoesNotPassAHistoryWithoutTokens) {
   History history = history_of({
       event(0, OpType::invoke, "acquire"),
