@@ -24,7 +24,8 @@ struct CertainHold {
 };
 
 /// The holds of one lock, in the order of `from`. An owner's hold is left out, or cut short, where
-/// an indeterminate release of its own may have ended it.
+/// an indeterminate release of its own may have ended it. It is also left out if another process of
+/// that owner may have released it before the acquire returned.
 std::vector<CertainHold> certain_holds(const Operations& operations,
                                        std::span<const std::size_t> of_key);
 
