@@ -22,6 +22,37 @@ OpValue observed_value(const Op& reply) {
   return reply.f == "cas" && list != nullptr && !list->empty() ? list->front() : OpValue{};
 }
 
+/// A history may give a key, owner or value only in a call, or only in its reply. This view fills
+/// in each event from the other event of its operation, as the checker does.
+class CompletedEvents {
+ public:
+  explicit CompletedEvents(const History& history) : history_(history), other_(history.size()) {
+    std::map<std::int64_t, std::size_t> open_calls;
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      other_[i] = i;
+      if (history[i].type == OpType::invoke) {
+        open_calls[history[i].process] = i;
+      } else if (const auto call = open_calls.extract(history[i].process)) {
+        other_[i] = call.mapped();
+        other_[call.mapped()] = i;
+      }
+    }
+  }
+
+  Op at(std::size_t index) const {
+    Op op = history_[index];
+    const Op& other = history_[other_[index]];
+    if (op.key.empty()) op.key = other.key;
+    if (op.owner.empty()) op.owner = other.owner;
+    if (op.f == "cas" && is_nil(op.value)) op.value = other.value;
+    return op;
+  }
+
+ private:
+  const History& history_;
+  std::vector<std::size_t> other_;
+};
+
 /// Inserts operations that complete before the first event.
 void prepend_operations(HistoryFile& file, std::vector<Op> operations) {
   if (operations.empty()) return;
@@ -58,7 +89,9 @@ std::string owner_of(const Op& op) {
 std::vector<Op> first_releases(const History& history) {
   std::vector<Op> releases;
   std::set<std::pair<std::string, std::string>> known;
-  for (const Op& op : history) {
+  const CompletedEvents events(history);
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op op = events.at(i);
     const bool lock = op.f == "acquire" || op.f == "release";
     if (!lock || op.process == nemesis_process || op.type == OpType::fail) continue;
     if (op.f == "release" && op.type != OpType::ok) continue;
@@ -75,7 +108,9 @@ std::map<std::string, std::vector<OpValue>> possible_initial_values(const Histor
   std::set<std::string> written;
   // processes whose open call began before the key's first write completed
   std::set<std::int64_t> early;
-  for (const Op& op : history) {
+  const CompletedEvents events(history);
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op op = events.at(i);
     if (op.process == nemesis_process) continue;
     if (op.type == OpType::invoke) {
       if (written.count(op.key) == 0) early.insert(op.process);
@@ -106,6 +141,8 @@ void prepend_initial_writes(HistoryFile& file, const std::map<std::string, OpVal
 }
 
 void prepend_initial_acquires(HistoryFile& file) {
+  const CompletedEvents events(file.history);
+  for (std::size_t i = 0; i < file.history.size(); ++i) file.history[i].owner = events.at(i).owner;
   std::vector<Op> acquires;
   for (Op& release : first_releases(file.history)) {
     if (release.owner.empty()) release.owner = "process " + std::to_string(release.process);
@@ -123,7 +160,9 @@ bool starts_with_release(const History& history) {
 
 std::map<std::string, OpValue> value_for_each_key(const History& history, const OpValue& value) {
   std::map<std::string, OpValue> values;
-  for (const Op& op : history) {
+  const CompletedEvents events(history);
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op op = events.at(i);
     if (op.process != nemesis_process) values.emplace(op.key, value);
   }
   return values;

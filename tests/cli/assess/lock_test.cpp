@@ -117,6 +117,18 @@ TEST_F(TestCommand, ResultsOfDifferentTestsAreNotMerged) {
   EXPECT_EQ(lockstep_with({"merge", path("a"), path("b")}).code, ExitCode::usage) << "a is a shard";
 }
 
+TEST_F(TestCommand, ShardsWithDifferentPlansAreNotMerged) {
+  for (const std::string shard : {"1", "2"}) {
+    nlohmann::json result =
+        run_json(test_of({"pg-xact", "--shard", shard + "/2", "-o", path(shard)}));
+    result["plan"] = shard;
+    file(shard + "/test.json", result.dump());
+  }
+  const Ran ran = lockstep_with({"merge", path("all"), path("1"), path("2")});
+  EXPECT_EQ(ran.code, ExitCode::bad_file);
+  EXPECT_THAT(ran.err, HasSubstr("modification times"));
+}
+
 TEST_F(TestCommand, ASingleClientIsUnknown) {
   EXPECT_EQ(run_json(test_of({"pg-xact", "--clients", "1"})).at("status"), "unknown");
 }
