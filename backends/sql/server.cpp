@@ -205,8 +205,14 @@ Task<void> converse(ServerPtr server, ConnectionPtr connection) {
 Task<void> recover(ServerPtr server) {
   const auto log = co_await server->env.disk().read(wal_file());
   if (!log) co_return;
-  server->log = *log;
-  server->database().restore(decode(*log));
+  const std::vector<CommitRecord> records = decode(*log);
+  for (const CommitRecord& record : records) server->log += encode(record);
+  server->database().restore(records);
+  if (server->log.size() == log->size()) co_return;
+  // PostgreSQL resumes writing after the last valid record. A torn record that stayed in the log
+  // would hide all later commits from the next recovery.
+  const auto truncated = co_await server->env.disk().replace(wal_file(), server->log);
+  (void)truncated;
 }
 
 /// A standby takes in the log for as long as the connection lasts.

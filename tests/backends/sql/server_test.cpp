@@ -89,6 +89,23 @@ TEST(SqlServer, ForgetsItsLocksWhenItStartsAgainButNoAcknowledgedCommit) {
   }
 }
 
+TEST(SqlServer, KeepsCommitsThatFollowATornRecord) {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    SqlStage stage({{"synchronous_commit", false}}, seed);
+    const auto cut_power = [&] {
+      stage.servers[0]->power_off();
+      stage.servers[0]->start();
+      stage.pass(100ms);
+    };
+    stage.say("a", insert_number("unsynced", 7), 3ms);
+    cut_power();
+    EXPECT_EQ(stage.say("b", insert_number("synced", 8)), "1");
+    stage.pass(1s);
+    cut_power();
+    EXPECT_EQ(stage.say("c", select_row("t", "synced")), "1") << seed;
+  }
+}
+
 TEST(SqlServer, WithoutSynchronousCommitLosesWithItsPowerWhatItHadAcknowledged) {
   int lost = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
