@@ -66,6 +66,8 @@ void Recorder::write_stored_effect(const KeyChange& change) {
   const std::string& text = *change.after;
   std::from_chars(text.data(), text.data() + text.size(), access.value);
   std::vector<std::int64_t>& values = stored_[access.resource];
+  // A server that has lost the whole key does not report it when it restarts.
+  if (!change.before) values.clear();
   values.push_back(access.value);
   access.version = values.size();
   const Sent sent = sending_of(access);

@@ -32,6 +32,34 @@ Status status_of(const Outcome& outcome, std::string_view property) {
   return Status::unknown;
 }
 
+TEST(SameStore, ALostFirstWriteIsALostUpdateOnlyIfItWasAcknowledged) {
+  for (const bool is_acknowledged : {false, true}) {
+    int lost_writes = 0;
+    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+      Scenario scenario = small("redis-failover");
+      scenario.seed = seed;
+      scenario.clients = 1;
+      scenario.resource = ResourcePolicy::same_store;
+      scenario.lock_settings.put("persistence", std::string(is_acknowledged ? "none" : "aof"));
+      scenario.lock_settings.put("appendfsync", std::string("always"));
+      Fault& outage = scenario.faults.emplace_back();
+      outage.kind = "power-loss";
+      outage.targets = {"redis-1"};
+      outage.when.step = is_acknowledged ? "wrote" : "checked";
+      outage.when.after = 600us;
+      outage.lasts = 100ms;
+      const Outcome outcome = run(scenario);
+      const auto& writes = outcome.record.resource;
+      if (writes.size() < 2 || writes[0].access.value != writes[1].access.value) continue;
+      ++lost_writes;
+      EXPECT_EQ(status_of(outcome, "no-lost-update"),
+                is_acknowledged ? Status::violated : Status::holds)
+          << seed;
+    }
+    EXPECT_GT(lost_writes, 0);
+  }
+}
+
 /// client-1 stops for three leases between its check and its write.
 Scenario paused_between_check_and_write() {
   Scenario scenario = small("redis-setpx");
