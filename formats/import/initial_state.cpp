@@ -41,10 +41,11 @@ class CompletedEvents {
 
   Op at(std::size_t index) const {
     Op op = history_[index];
-    const Op& other = history_[other_[index]];
-    if (op.key.empty()) op.key = other.key;
-    if (op.owner.empty()) op.owner = other.owner;
-    if (op.f == "cas" && is_nil(op.value)) op.value = other.value;
+    const Op& call = history_[std::min(index, other_[index])];
+    const Op& reply = history_[std::max(index, other_[index])];
+    op.key = call.key.empty() ? reply.key : call.key;
+    op.owner = reply.owner.empty() ? call.owner : reply.owner;
+    if (op.f == "cas") op.value = is_nil(reply.value) ? call.value : reply.value;
     return op;
   }
 

@@ -37,6 +37,15 @@ TEST_F(CheckInitialState, TheFirstValueIsFoundIfOnlyCallsNameKeysAndArguments) {
 )");
 }
 
+TEST_F(CheckInitialState, TheOwnerOfAReplyCountsIfItsCallNamesAnother) {
+  expect_to_need_initial_state("owner-mutex", R"(
+{"process":0,"type":"invoke","f":"acquire","owner":"a"}
+{"process":1,"type":"invoke","f":"release","owner":"a"}
+{"process":1,"type":"ok","f":"release"}
+{"process":0,"type":"ok","f":"acquire","owner":"b"}
+)");
+}
+
 TEST_F(CheckInitialState, AReleaseByAnotherProcessOfTheOwnerGetsNoHint) {
   const Ran ran = lockstep_with({"check", "--model", "fenced-mutex", file("history.jsonl", R"(
 {"process":0,"type":"invoke","f":"acquire","owner":"a"}
