@@ -19,7 +19,8 @@ struct PointFault {
   bool ends_at_grant = false;  // see FaultDirector::ends_at_grant
   /// The client pauses for this long meanwhile, so that it is still in its section afterward.
   Duration holds_client{};
-  /// It hits the client's next request to the same server, which may be a retry.
+  /// It hits the client's next request to the same server, which may be a retry. If it has a step,
+  /// the server is that of the step.
   std::optional<Fault> second{};
 };
 

@@ -76,7 +76,7 @@ class Director final : public FaultDirector, private DirectorState {
                                std::uint32_t occurrence, const Record& record,
                                WorldTime now) override {
     first_visit_ = std::min(first_visit_, now);
-    if (second_ != nullptr && client == target_ && is_retry(point, record, now)) {
+    if (second_ != nullptr && client == target_ && is_due_for_second(point, record, now)) {
       const std::size_t attempt = run_.attempts_of_faults.back();
       return {noted(*std::exchange(second_, nullptr), attempt, now)};
     }
@@ -149,13 +149,13 @@ class Director final : public FaultDirector, private DirectorState {
   }
 
   /// A statement that fails has no effect, so only its repetition may fail too, and no cleanup.
-  bool is_retry(const std::string& point, const Record& record, WorldTime now) const {
+  bool is_due_for_second(const std::string& point, const Record& record, WorldTime now) const {
     if (record.faults.empty() || record.faults.back().from < injected_at_ ||
         record.faults.back().to > now || now >= calm_at(record, now))
       return false;
-    const std::string& first = newest_->fault.when.step;
-    return newest_->fault.kind == "sql-error" ? request_of_point(point) == request_of_point(first)
-                                              : server_of_point(point) == server_of_point(first);
+    const std::string& step = (second_->when.step.empty() ? newest_->fault : *second_).when.step;
+    return newest_->fault.kind == "sql-error" ? request_of_point(point) == request_of_point(step)
+                                              : server_of_point(point) == server_of_point(step);
   }
 
   std::vector<Fault> inject(std::size_t index, bool is_setup, const std::string& client,

@@ -84,6 +84,16 @@ PointFaults crashes(const Point& point, const Profile&, const Scenario&) {
   return {on_self("crash", restart_time)};
 }
 
+/// A crash alone divides the servers in two, and one part is still a majority that agrees. A pause
+/// before it leaves three minorities, which get the request early, late and never.
+PointFaults crashes_in_slow_broadcasts(const Point& point, const Profile& profile,
+                                       const Scenario&) {
+  if (point.end_of_broadcast.empty() || !point.takes_effect) return {};
+  PointFault crash = on_self("crash", restart_time);
+  crash.fault.when.step = point.end_of_broadcast;
+  return {followed_by(on_self("gc-pause", profile.type.tolerated_delay), crash)};
+}
+
 PointFaults deploys(const Point& point, const Profile&, const Scenario&) {
   if (!point.follows_effect) return {};
   return {on_self("sigterm", restart_time)};
@@ -324,6 +334,7 @@ const PointRule all_point_rules[] = {
     {conditions::client_crash, Rank::main, crashes, true, interrupts_changes},
     {conditions::long_pause, Rank::usual, long_pauses, true},
     {conditions::connection_reset, Rank::main, resets, true},
+    {conditions::client_crash, Rank::not_for_clusters, crashes_in_slow_broadcasts},
     {conditions::sql_error, Rank::not_for_clusters, sql_errors, true},
     {conditions::http_error, Rank::not_for_clusters, http_errors, true},
     {conditions::sigterm, Rank::on_request_for_clusters, deploys},

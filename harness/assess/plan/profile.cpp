@@ -260,6 +260,7 @@ std::vector<Point> points_of(const Record& record) {
     point.follows_effect |= !has_sequences && point.recurs && point.takes_effect;
   find_rivals(record, points);
   find_mirrored_points(record, points);
+  find_ends_of_broadcasts(record, points);
   return points;
 }
 

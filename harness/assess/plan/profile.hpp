@@ -36,6 +36,8 @@ struct Point {
   Rivalry rivalry{};
   bool is_mirrored = false;          // The same point at an identical server stands for it.
   bool is_tested_elsewhere = false;  // in the runs of another group of loads
+  /// Only for the point after the largest minority of a broadcast: the point of its last request.
+  std::string end_of_broadcast{};
 };
 
 /// In the order of their first visits.

@@ -9,11 +9,13 @@
 namespace lockstep::assess {
 namespace {
 
+constexpr std::size_t smallest_broadcast = 3;
+
 /// In rising order of importance.
 enum class Position : std::uint8_t { between, before_majority, after_majority, in_no_broadcast };
 
 Position position_after(std::size_t sent, std::size_t servers) {
-  if (servers < 3) return Position::in_no_broadcast;
+  if (servers < smallest_broadcast) return Position::in_no_broadcast;
   if (sent == servers / 2 + 1) return Position::after_majority;
   return sent == 0 || sent == servers / 2 ? Position::before_majority : Position::between;
 }
@@ -31,30 +33,39 @@ bool is_copy_for_other_server(const Event& one, const Event& other) {
                             &DataAccess::object);
 }
 
-/// The most important position at which each point was visited.
-std::map<std::string, Position> positions_in(const Record& record) {
-  struct Request {
-    const PointVisit* visit;
-    const Event* event;
-  };
-  std::map<std::string, std::vector<std::vector<Request>>> broadcasts;  // by client
+struct Request {
+  const PointVisit* visit;
+  const Event* event;
+};
+using Broadcast = std::vector<Request>;
+
+/// A request without copies is a broadcast to one server.
+std::vector<Broadcast> broadcasts_in(const Record& record) {
+  std::vector<Broadcast> broadcasts;
+  std::map<std::string, std::size_t> latest;  // by client
   for (const PointVisit& visit : record.events->visits) {
     if (!visit.event) continue;
     const Event& event = record.events->events[*visit.event];
     const auto is_copy = [&](const Request& one) {
       return is_copy_for_other_server(*one.event, event);
     };
-    auto& own = broadcasts[visit.client];
-    if (own.empty() || !std::ranges::all_of(own.back(), is_copy)) own.emplace_back();
-    own.back().push_back({&visit, &event});
+    const auto [own, is_first] = latest.try_emplace(visit.client);
+    if (is_first || !std::ranges::all_of(broadcasts[own->second], is_copy)) {
+      own->second = broadcasts.size();
+      broadcasts.emplace_back();
+    }
+    broadcasts[own->second].push_back({&visit, &event});
   }
+  return broadcasts;
+}
+
+/// The most important position at which each point was visited.
+std::map<std::string, Position> positions_in(const Record& record) {
   std::map<std::string, Position> positions;
-  for (const auto& own : std::views::values(broadcasts)) {
-    for (const std::vector<Request>& all : own) {
-      for (std::size_t i = 0; i < all.size() && all[i].visit->at <= record.healed_at; ++i) {
-        Position& position = positions[all[i].visit->point];
-        position = std::max(position, position_after(i, all.size()));
-      }
+  for (const Broadcast& all : broadcasts_in(record)) {
+    for (std::size_t i = 0; i < all.size() && all[i].visit->at <= record.healed_at; ++i) {
+      Position& position = positions[all[i].visit->point];
+      position = std::max(position, position_after(i, all.size()));
     }
   }
   return positions;
@@ -87,6 +98,15 @@ void find_mirrored_points(const Record& record, std::vector<Point>& points) {
       point->is_mirrored = !stands_for_it(point) && std::ranges::any_of(all, stands_for_it);
     }
   }
+}
+
+void find_ends_of_broadcasts(const Record& record, std::vector<Point>& points) {
+  std::map<std::string, std::string> ends;
+  for (const Broadcast& all : broadcasts_in(record)) {
+    if (all.size() >= smallest_broadcast && all.back().visit->at <= record.healed_at)
+      ends[all[all.size() / 2].visit->point] = all.back().visit->point;
+  }
+  for (Point& point : points) point.end_of_broadcast = ends[point.name];
 }
 
 std::set<std::string> mirrored_servers(const Record& record) {

@@ -93,6 +93,12 @@ class Leases(Case):
         result = result_of("quorum.py 2", "pause", "--service", "redis:5")
         self.assertIn("2 of 5 servers", self.expect(result, "bug", "two-holders")["cause"])
 
+    def test_waiters_that_keep_the_keys_of_a_failed_attempt_get_stuck_with_each_seed(self):
+        options = ["client-crash", "--service", "redis:5", "--clients", "2"]
+        for seed in "1234":
+            self.expect(result_of("keeps_votes.py", *options, "--seed", seed), "bug", "deadlock")
+        self.expect(result_of("keeps_votes.py undo", *options), "pass")
+
     def test_drift_fails_once_the_work_no_longer_fits_the_lease(self):
         result = result_of("quorum.py 3", "clock-drift", "--service", "redis:5")
         margin = self.expect(result, "risk", "clock-drift")["margin"]["safe"] / 1e9
