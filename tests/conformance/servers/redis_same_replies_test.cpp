@@ -357,6 +357,8 @@ TEST_F(SameReplies, ToWritesWithoutMemory) {
 }
 
 TEST_F(SameReplies, ToALockUnderMemoryPressure) {
+  // Redis evicts the oldest key of a random sample. Samples of five sometimes all miss the lock.
+  (*pair)("CONFIG SET maxmemory-samples 64");
   const auto evicted = [this](const std::string& policy, const std::string& key) {
     (*pair)("FLUSHALL");
     (*pair)("CONFIG SET maxmemory 0");
