@@ -6,6 +6,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -47,9 +48,22 @@ tl::unexpected<Error> image_too_large() {
                           largest_image() >> 20));
 }
 
+/// skopeo fails if it may not enter the directory of its own logins, even for a public image. That
+/// happens after `su`, or without a login session once root has used Podman. Another directory lets
+/// it go on to the credentials of `docker login`, which --authfile prevents in newer versions.
+std::string runtime_directory_for_skopeo() {
+  const char* const directory = std::getenv("XDG_RUNTIME_DIR");
+  const std::string logins = directory != nullptr && *directory != '\0'
+                                 ? fmt::format("{}/containers/auth.json", directory)
+                                 : fmt::format("/run/containers/{}/auth.json", ::getuid());
+  if (::access(logins.c_str(), F_OK) == 0 || errno != EACCES) return {};
+  return "XDG_RUNTIME_DIR=" + fs::path(cache_directory("images")).string();
+}
+
 Result<std::string> image_tool(const std::vector<std::string>& words,
                                const std::string& output_file = {}) {
-  Result<std::string> output = run_host_tool(words, largest_image(), output_file);
+  const std::string assignment = words.front() == "skopeo" ? runtime_directory_for_skopeo() : "";
+  Result<std::string> output = run_host_tool(words, largest_image(), output_file, assignment);
   if (!output && output.error().code == ErrorCode::invalid) return image_too_large();
   if (!output && output.error().code == ErrorCode::unsupported &&
       (words.front() == "skopeo" || words.front() == "umoci"))

@@ -101,6 +101,12 @@ class Images(ProjectCase):
             self.mock("docker", f"[ $1 = image ] && exec echo 4711\n{script}")
             self.assertIn(reason, self.run_file('[app]\nimage = "shop"'))
 
+    def test_a_logged_error_of_several_lines_is_reported_on_one_line(self):
+        self.write("log", r'level=fatal msg="1 error occurred:\n\t* reading \"a\\n\"\n\n"')
+        self.mock("skopeo", "cat log >&2; exit 1")
+        self.assertIn(r'1 error occurred: * reading "a\n"',
+                      self.run_file('[app]\nimage = "docker://localhost/shop"'))
+
     def test_the_unpacking_ends_when_lockstep_is_killed(self):
         save_image(self.top / "a.tar", [Layer()])
         self.write("lockstep.toml", '[app]\nimage = "a.tar"')

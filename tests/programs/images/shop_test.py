@@ -159,11 +159,15 @@ class Shop(unittest.TestCase):
             shutil.chown(cls.project, 65534, 65534)
 
     def lockstep(self, *arguments):
-        """As root, it hides Flask, PostgreSQL and Redis, and becomes an ordinary user."""
+        """As root, it hides Flask, PostgreSQL and Redis, and becomes an ordinary user.
+
+        That user may not enter /run/containers, as on a machine where root has used Podman.
+        """
         command = [LOCKSTEP, *arguments, "--json"]
         if os.getuid() == 0:
             script = f"""mount -t tmpfs none /usr/lib/postgresql; mount -t tmpfs none {PACKAGES}
                 for tool in redis-server redis-cli; do mount --bind /dev/null /usr/bin/$tool; done
+                mount -t tmpfs -o mode=755 none /run; mkdir -m 700 /run/containers
                 exec setpriv --reuid 65534 --regid 65534 --clear-groups "$@" """
             command = ["unshare", "--mount", "sh", "-ec", script, "sh", *command]
         done = subprocess.run(command, cwd=self.project, capture_output=True, text=True,
