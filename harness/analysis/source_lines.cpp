@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <ranges>
-
 #include <set>
+
+#include "core/cancellation.hpp"
 #include "core/events.hpp"
 #include "core/order.hpp"
 #include "core/sorting.hpp"
@@ -79,7 +80,13 @@ void read_stacks_of(const std::vector<std::size_t>& events, std::size_t jvm_even
                            .event_limit = bounds.events,
                            .check_cpu_time = false,
                            .inspection = &inspection};
-  if (run(outcome.scenario, options).digest != outcome.digest) return;
+  if (run(outcome.scenario, options).digest != outcome.digest) {
+    if (!CancellationScope::is_cancelled()) {
+      outcome.stacks[inspection.senders.front().event].help =
+          "run it again while no file changes. The replay that reads them differed from this run";
+    }
+    return;
+  }
   if (!outcome.record.application.requests.empty() || is_directed(outcome.scenario))
     use_installed_application(inspection.stacks);
   outcome.stacks = std::move(inspection.stacks);

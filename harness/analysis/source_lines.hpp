@@ -6,8 +6,8 @@
 
 namespace lockstep {
 
-/// Repeats the run and reads the senders' stacks from outside. It sets Outcome::stacks only if that
-/// run has the same digest. Files below the current directory get relative paths.
+/// Repeats the run and reads the senders' stacks from outside. Outcome::stacks gets frames only if
+/// that run has the same digest. Files below the current directory get relative paths.
 void find_source_lines(Outcome& outcome, const Bounds& bounds = {});
 
 }  // namespace lockstep

@@ -41,7 +41,7 @@ struct Diagnosis {
   std::string mechanism{};
   /// The evidence, and all other events of its units of work. Reports number them from 1.
   std::vector<StoryStep> steps{};
-  std::string source_help{};  // a sentence if a tool for source lines is missing
+  std::string source_help{};  // says how to get source lines that are missing
   /// The statements that open and close the window; empty without an experiment.
   std::vector<StoryStep> window{};
   std::vector<DataDifference> differences{};  // from the control run

@@ -1,6 +1,10 @@
 // The source lines at both ends of a window, in each runtime.
 #include <fmt/core.h>
 
+#include "cli/input/scenario_source.hpp"
+#include "harness/analysis/source_lines.hpp"
+#include "harness/run.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {
@@ -47,6 +51,17 @@ TEST_F(WindowLines, InPythonTheyCallTheHelperAndTheDigestStays) {
   said_by({"explain", path("out"), "--export", "sarif=" + path("lockstep.sarif")});
   EXPECT_THAT(content(path("lockstep.sarif")), testing::ContainsRegex("\"startLine\": [67]"));
   EXPECT_THAT(said_by({"replay", path("out")}), testing::StartsWith("reproduced"));
+}
+
+TEST_F(WindowLines, AReplayThatDiffersGivesNoneAndSaysWhy) {
+  if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
+  file("app/main.py", python);
+  ASSERT_EQ(lines_of("/usr/bin/python3 main.py"), "main.py:6 main.py:7 ");
+  Outcome outcome = run(load_scenario(path("out/scenario.toml")).value(), {.trace = true});
+  file("app/main.py", "import time; time.sleep(0.1)\n" + python);
+  find_source_lines(outcome);
+  EXPECT_THAT(reports::diagnose(outcome).value().source_help, testing::HasSubstr("differed"));
+  for (const auto& [event, stack] : outcome.stacks) EXPECT_TRUE(stack.frames.empty());
 }
 
 TEST_F(WindowLines, AnInstalledApplicationHasThemInItsPackage) {
