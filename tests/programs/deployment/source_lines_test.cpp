@@ -60,7 +60,8 @@ TEST_F(WindowLines, AReplayThatDiffersGivesNoneAndSaysWhy) {
   Outcome outcome = run(load_scenario(path("out/scenario.toml")).value(), {.trace = true});
   file("app/main.py", "import time; time.sleep(0.1)\n" + python);
   find_source_lines(outcome);
-  EXPECT_THAT(reports::diagnose(outcome).value().source_help, testing::HasSubstr("differed"));
+  const reports::Diagnosis diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis{});
+  EXPECT_THAT(diagnosis.source_help, testing::HasSubstr("differed"));
   for (const auto& [event, stack] : outcome.stacks) EXPECT_TRUE(stack.frames.empty());
 }
 
