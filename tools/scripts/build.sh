@@ -157,16 +157,21 @@ do_test() {
   run_tests "$root/build/$preset" "${choice[@]}" "$@"
 }
 
-do_accuracy() {
-  need program accuracy
+# prepare_script <package set> <argument...>: a script's help needs neither packages nor a build.
+prepare_script() {
+  [[ ! -x /usr/bin/python3 || ! " ${*:2} " =~ \ (-h|--help)\  ]] || return 0
+  need program "$1"
   program quick
+}
+
+do_accuracy() {
+  prepare_script accuracy "$@"
   exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/quick/lockstep" \
     --save "$root/build/accuracy" "$@"
 }
 
 do_stacks() {
-  need program stacks
-  program quick
+  prepare_script stacks "$@"
   exec "$root/tools/scripts/stacks.py" "$root/build/quick/lockstep" "$@"
 }
 
