@@ -1,4 +1,6 @@
 // A PASS of `lockstep test` could have failed, and a BUG has passed its controls.
+#include <fmt/format.h>
+
 #include "tests/programs/deployment/deployments.hpp"
 #include "tests/programs/deployment/web_server.hpp"
 
