@@ -231,6 +231,10 @@ std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultS
     if (!is_directed(failing) && scale.id != FaultId::pause)
       failing.duration += std::chrono::ceil<std::chrono::seconds>(hold);
   }
+  // Jumps add up, so a run that needs several says nothing about the size of one.
+  if (scale.kind == "clock-jump" &&
+      std::ranges::count(failing.faults, scale.kind, &Fault::kind) > 1)
+    return safe;
   safe = search.lowered(safe, failing, silence);
   // The finding's point may leave more time than the start of a hold does.
   if (safe && scale.id == FaultId::pause && failing.faults.size() == 1 &&

@@ -291,9 +291,8 @@ PointFaults lossy_links(const Point& point, const Profile& profile, const Scenar
   return {loss};
 }
 
-PointFaults clock_jumps(std::vector<std::string> nodes, const Point& point,
-                        const Profile& profile) {
-  if (nodes.empty() || !starts_a_phase(point, profile)) return {};
+PointFaults clock_jumps(std::vector<std::string> nodes, const Profile& profile) {
+  if (nodes.empty()) return {};
   PointFault jump{aim::fault_of("clock-jump", std::move(nodes))};
   jump.fault.amount = (profile.type.lease * 2).count();
   return {jump};
@@ -301,11 +300,17 @@ PointFaults clock_jumps(std::vector<std::string> nodes, const Point& point,
 
 /// A jump of all clocks makes the holder's timestamps look old to every other client.
 PointFaults client_jumps(const Point& point, const Profile& profile, const Scenario& scenario) {
-  return clock_jumps(node_names(scenario).clients, point, profile);
+  if (!starts_a_phase(point, profile)) return {};
+  return clock_jumps(node_names(scenario).clients, profile);
 }
 
+/// After a jump at one of its own requests, a holder may notice the loss before a rival comes by.
+/// A jump just before a waiter's attempt leaves it no time for that.
 PointFaults server_jumps(const Point& point, const Profile& profile, const Scenario&) {
-  return clock_jumps(profile.stores, point, profile);
+  const bool may_stop_early = profile.type.renews || profile.reports_holds;
+  const bool may_acquire = point.takes_effect && !point.is_in_hold && !point.ends_something;
+  if (!starts_a_phase(point, profile) && !(may_stop_early && may_acquire)) return {};
+  return clock_jumps(profile.stores, profile);
 }
 
 /// The servers' clocks run twice as fast as the holder's, first by their drift and then by its own.
