@@ -141,6 +141,15 @@ const FaultSpan* Blame::suspect(const FaultSpan* fault) const {
   return fault == nullptr || is_cleared(*fault) ? nullptr : fault;
 }
 
+const FaultSpan* Blame::suspect_between(WorldTime from, WorldTime to, std::string_view kind) const {
+  const std::vector<FaultSpan>& all = outcome_.record.faults;
+  const auto found = std::ranges::find_if(all, [&](const FaultSpan& fault) {
+    return (kind.empty() || fault.kind == kind) && fault.from >= from && fault.from <= to &&
+           !is_cleared(fault);
+  });
+  return found == all.end() ? nullptr : &*found;
+}
+
 bool Blame::needs_no_fault() const {
   if (const Counterfactual* calm = run_without_faults()) return !prevents_failure(*calm);
   const bool is_simulated = outcome_.stats.events > 0;  // imported logs do not show faults

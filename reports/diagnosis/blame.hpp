@@ -3,6 +3,7 @@
 // fault into the sentence of a cause.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "reports/diagnosis/failure.hpp"
@@ -20,6 +21,8 @@ class Blame {
   bool is_cleared(const FaultSpan& fault) const;
   /// Returns `fault`, or null if it is null or cleared.
   const FaultSpan* suspect(const FaultSpan* fault) const;
+  /// The first fault that began in that time and is not cleared, or null. Without `kind`, any fits.
+  const FaultSpan* suspect_between(WorldTime from, WorldTime to, std::string_view kind = {}) const;
   bool needs_no_fault() const;
 
   /// The needed faults that matter most, in order of time. `decisive` has priority.

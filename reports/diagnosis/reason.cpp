@@ -187,14 +187,16 @@ class Reasoner {
   Reason unseen() const {
     const FaultSpan* pause = blame_.suspect(facts_.pause_between(first_.from, second_.from));
     if (pause != nullptr) return asleep(*pause);
-    if (lease_ > Duration::zero() && second_.from - first_.from >= lease_) {
+    // Renewals are not visible either, so a long hold is no reason if a clock may have ended it.
+    const FaultSpan* jump = blame_.suspect_between(first_.from, second_.from, "clock-jump");
+    if (jump == nullptr && lease_ > Duration::zero() && second_.from - first_.from >= lease_) {
       return {Assumption::work_fits_the_lease, source(second_),
               fmt::format("{} worked for longer than its {}", holder_, lease_text())};
     }
     if (second_.permits > 1) {
       return {std::nullopt, source(second_), other_ + " acquired a permit although all were held"};
     }
-    return {std::nullopt, source(second_),
+    return {std::nullopt, jump != nullptr ? source(*jump) : source(second_),
             fmt::format("{} acquired the lock while {} still held it", other_, holder_)};
   }
 

@@ -152,10 +152,19 @@ class GapFinder {
     const Unit& unit = *side.span.unit;
     const auto is_before = [&](const Touch& write) { return write.event->sent <= side.span.from; };
     if (locked.locks.empty() || std::ranges::any_of(unit.writes, is_before)) return;
+    // The boundaries of a unit are inferred, so its acquire may have fallen into the one before.
+    const HeldLock& held = locked.locks.front();
+    const auto acquires_it = [&](const Event& event) {
+      const LockOperation* const acquire = operation_of(
+          event, LockKind::acquire, held.grant != nullptr ? held.grant->key : held.name);
+      return acquire != nullptr && acquire->succeeded && event.client == unit.node &&
+             event.sent > held.from && event.sent <= side.span.from;
+    };
+    if (std::ranges::any_of(log_.events, acquires_it)) return;
     const auto last =
         std::ranges::find_if(unit.events.rbegin(), unit.events.rend(),
                              [&](const Event* event) { return event->answered <= side.span.from; });
-    found(Mechanism::no_grant, side, locked.locks.front(), *last, "no grant");
+    found(Mechanism::no_grant, side, held, *last, "no grant");
   }
 
   void explain_common_lock(const Side& a, const HeldLock& one, const Side& b,

@@ -7,6 +7,7 @@
 #include "core/row_stores.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -65,6 +66,10 @@ bool explain_race_for_lock(const Investigation& run, const Incident& incident, C
     if (!leads_to_hold(run, first_write, *incident.first) ||
         !leads_to_hold(run, second_write, *incident.second))
       continue;
+    // Reads of an open file are not recorded. The rival may have read it again after a later fault.
+    if (conflict.out.earlier->event->action == Event::Action::open &&
+        run.blame.suspect_between(incident.first->from, second_write.sent) != nullptr)
+      continue;
     cause = cause_of(conflict);
     cause.anomaly = Anomaly::two_holders;
     cause.mechanism = Mechanism::not_atomic;
@@ -91,6 +96,19 @@ bool may_have_ended(const Investigation& run, const Event& own, const std::strin
          });
 }
 
+/// A rival that removes a lock because a fault made it look expired would ignore its owner, so a
+/// check of the owner is no fix for that.
+Mechanism mechanism_of_write(const Investigation& run, const Belief& hold, const Touch& write) {
+  if (write.access->kind != DataAccess::Kind::remove) return Mechanism::replaced;
+  const bool follows_jump = run.blame.suspect_between(hold.from, write.at, "clock-jump") != nullptr;
+  const Duration lease = lease_of(run.outcome, hold);
+  const FaultSpan* const pause = run.blame.suspect_between(hold.from, write.at, "gc-pause");
+  const bool has_expired_in_pause =
+      pause != nullptr && pause->targets.front() == client_name(run.record(), hold.process) &&
+      lease > 0s && pause->to - hold.from >= lease;
+  return follows_jump || has_expired_in_pause ? Mechanism::taken_over : Mechanism::foreign_release;
+}
+
 /// Another unit deleted or replaced the key or the file on which a hold depended. A lock on a file
 /// belongs to the file that was opened, even if that has lost its name since.
 bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTime until,
@@ -113,9 +131,8 @@ bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTi
           continue;
         if (!opens && may_have_ended(run, *own, object, write.at)) continue;
         const bool is_file_lock = opens && own->locks.empty();
-        cause.mechanism = is_file_lock ? Mechanism::file_deleted
-                          : removes    ? Mechanism::foreign_release
-                                       : Mechanism::replaced;
+        cause.mechanism =
+            is_file_lock ? Mechanism::file_deleted : mechanism_of_write(run, hold, write);
         cause.holder = &holder;
         cause.facts.insert({{"lock", object}, {"remover", unit.node}});
         cause.marks.insert({{own, ""}, {write.event, "in use"}});

@@ -118,9 +118,52 @@ class Leases(Case):
             self.assertTrue(0.15 < margins[fault] <= 0.4, margins)
         self.assertTrue(0.15 < margins["clock-drift"] <= 0.25, margins)
 
+    def test_a_clock_jump_is_a_risk_although_the_holder_soon_notices_its_loss(self):
+        for seed in "123":
+            result = result_of("frequent_renewer.py", "server-clock-jump", "--clients", "2",
+                               "--seed", seed)
+            margin = self.expect(result, "risk", "server-clock-jump")["margin"]["safe"]
+            self.assertAlmostEqual(margin, 1.9e9, delta=1e8)
+
     def test_a_hidden_lease_that_is_renewed_may_be_shorter_than_the_hold(self):
         result = result_of("hidden_renewer.py", "pause", "--clients", "2", "--set", "lease=2s")
-        self.assertEqual(self.expect(result, "risk", "pause")["margin"]["safe"], 1.4e9)
+        finding = self.expect(result, "risk", "pause")
+        self.assertEqual(finding["margin"]["safe"], 1.4e9)
+        self.assertEqual(finding["mechanism"], "taken-over")
+
+
+class JumpsOverAHiddenLease(Case):
+    def finding(self, *jumps, program="hidden_renewer.py"):
+        """Each jump has its seconds after the first grant, and its size in seconds."""
+        scenario = f"""schema_version = 1
+            lock = "program"
+            workload = "program"
+            clients = 2
+            duration = "4s"
+            lock_settings = {{ command = "/usr/bin/python3 -S {program}", lease = "2s" }}"""
+        for after, size in jumps:
+            scenario += f"""
+                [[faults]]
+                kind = "clock-jump"
+                targets = ["client-1", "client-2"]
+                step = "granted"
+                after = "{after}s"
+                amount = {size * 10**9}"""
+        result = result_of("run.toml", "saved", project=scenario)
+        return self.expect(result, "risk", "client-clock-jump")
+
+    def test_a_rival_that_breaks_the_lock_has_taken_it_over(self):
+        finding = self.finding((2.02, 4))
+        self.assertEqual(finding["mechanism"], "taken-over")
+        self.assertIn("fencing", finding["fix"]["text"])
+
+    def test_unseen_reads_and_renewals_are_not_explained_as_a_race_or_long_work(self):
+        finding = self.finding((2.02, 4), program="opaque_renewer.py")
+        self.assertRegex(finding["cause"], "jumped.*not known")
+
+    def test_two_jumps_that_fail_only_together_give_no_margin_for_one(self):
+        self.assertAlmostEqual(self.finding((0.1, 2))["margin"]["safe"], 1.45e9, delta=1e8)
+        self.assertIsNone(self.finding((0.1, 1), (0.2, 1)).get("margin"))
 
 
 class LateRivals(Case):
