@@ -87,6 +87,13 @@ add_test(NAME Package.InstallsWorksAndLeavesNothing
 set_tests_properties(Package.InstallsWorksAndLeavesNothing PROPERTIES LABELS real
   SKIP_RETURN_CODE 77)
 
+add_test(NAME Package.ACrossBuildFindsThePackageOfEachLibrary
+  COMMAND ${CMAKE_COMMAND} -DCPACK_READELF_EXECUTABLE=${CMAKE_READELF}
+    -DCPACK_LOCKSTEP_PROGRAM=$<TARGET_FILE:lockstep>
+    -P ${CMAKE_CURRENT_SOURCE_DIR}/packages/cross_dependencies_test.cmake)
+set_tests_properties(Package.ACrossBuildFindsThePackageOfEachLibrary PROPERTIES LABELS sdk
+  SKIP_REGULAR_EXPRESSION "skipped: ")
+
 # Runs the steps of action.yml with a release in a local directory.
 add_test(NAME Action.TakesTheReleaseOrTellsWhatToBuild
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/action.sh)

@@ -5,7 +5,9 @@ execute_process(COMMAND ${CPACK_READELF_EXECUTABLE} --dynamic ${CPACK_LOCKSTEP_P
   OUTPUT_VARIABLE dynamic_section COMMAND_ERROR_IS_FATAL ANY)
 string(REGEX MATCHALL "lib[^]\n /]+\\.so\\.[0-9.]+" libraries "${dynamic_section}")
 
-file(GLOB shlibs_files /var/lib/dpkg/info/*:*.shlibs)
+file(GLOB shlibs_files /var/lib/dpkg/info/*.shlibs)
+# The cross compiler's libraries add an architecture to each name, as in libc6:arm64.
+list(FILTER shlibs_files EXCLUDE REGEX "-cross\\.shlibs$")
 foreach(shlibs IN LISTS shlibs_files)
   file(STRINGS ${shlibs} lines REGEX "^lib")
   foreach(line IN LISTS lines)
