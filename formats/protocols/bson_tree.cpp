@@ -1,7 +1,7 @@
 #include "formats/protocols/bson_tree.hpp"
 
+#include <bson/bson.h>
 #include <fmt/format.h>
-#include <libbson-1.0/bson/bson.h>
 
 #include "formats/protocols/values.hpp"
 
