@@ -1,4 +1,4 @@
-# The native executable needs the same libraries as a cross build, so it can stand in for one.
+# The native executable needs every library that a cross build needs, so it can stand in for one.
 cmake_minimum_required(VERSION 3.25)
 if(NOT EXISTS /var/lib/dpkg/info)
   message("skipped: needs dpkg")
