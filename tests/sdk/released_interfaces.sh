@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# released_interfaces.sh PREFIX CHECKER: the installation has the commands, flags, names, JSON fields,
-# exit codes and headers of every release. The checker is optional test data.
+# released_interfaces.sh PREFIX: the installation has the commands, flags, names, JSON fields, exit
+# codes and headers of every release.
 set -euo pipefail
-[[ -f $2 ]] || { echo "skipped: absent: $2" && exit 77; }
-sort -u "$(dirname "$0")"/../released/*/interface.txt | /usr/bin/python3 "$2" "$1" /dev/stdin
+here=$(dirname "$0")
+sort -u "$here"/../released/*/interface.txt | /usr/bin/python3 "$here/interface.py" "$1" /dev/stdin
