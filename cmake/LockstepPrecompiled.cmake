@@ -1,5 +1,5 @@
 # Parsing these headers is two thirds of the cost of a small file. Each file still includes what it
-# uses, which the preset `clang` checks by compiling without precompiled headers.
+# uses, which `./dev includes` checks by parsing it without precompiled headers.
 set(lockstep_precompiled_headers
   <algorithm> <array> <charconv> <chrono> <coroutine> <cstdint> <deque> <filesystem> <fstream>
   <functional> <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant>

@@ -1,13 +1,14 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# `./dev format` and `./dev lint`. Both cover the files that were added since the commit in
-# .ci/release. Older files are exempt. Sourced by ./dev.
+# `./dev format`, `./dev lint` and `./dev includes`. The first two cover the files that were added
+# since the commit in .ci/release. Older files are exempt. Sourced by ./dev.
 
-# A shallow clone, such as that of a pull request in CI, may lack the commit, so it is fetched.
-exempt_commit() {
+# commit_in <file in .ci>: a shallow clone, such as that of a pull request in CI, may lack the
+# commit, so it is fetched.
+commit_in() {
   local commit
-  commit=$(<"$root/.ci/release")
+  commit=$(<"$root/.ci/$1")
   if ! git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null; then
-    say "Fetching $commit, to find out which files are new"
+    say "Fetching $commit, to find out which files have changed"
     git -C "$root" fetch --quiet --no-tags --depth=1 origin "$commit" >&2 ||
       die "cannot fetch that commit: run \`git fetch --unshallow\`, and try again"
   fi
@@ -17,11 +18,23 @@ exempt_commit() {
 # One file per line. A moved file is not new, and tests/released stays as the releases wrote it.
 new_files() {
   local commit
-  commit=$(exempt_commit)
+  commit=$(commit_in release)
   {
     git -C "$root" -c core.quotePath=false diff --name-only --diff-filter=A --find-renames -l0 "$commit"
     git -C "$root" -c core.quotePath=false ls-files --others --exclude-standard
   } | grep -v '^tests/released/' | grep -vxFf "$root/.ci/moved" || true
+}
+
+# affected_since_last_release <file...>: those of the files that have changed, or that include a
+# changed file. An exempt header counts too, because it can cause a finding in its users.
+affected_since_last_release() {
+  local commit
+  commit=$(commit_in last-release)
+  {
+    git -c core.quotePath=false diff --name-only --no-renames "$commit"
+    git -c core.quotePath=false ls-files --others --exclude-standard
+  } >build/lint/changed.txt
+  tools/scripts/include_graph.py build/lint/changed.txt "$@"
 }
 
 do_format() {
@@ -59,7 +72,7 @@ check() {
   while [[ $1 != -- ]]; do command+=("$1") && shift; done
   shift
   if [[ $# == 0 ]]; then
-    say "  $linter: no new files"
+    say "  $linter: no files to check"
   elif "${command[@]}" "$@" >&2; then
     say "  $linter: $# files, nothing found ($((SECONDS - start)) s)"
   else
@@ -68,14 +81,21 @@ check() {
   fi
 }
 
-# do_lint [FILE...]: without arguments, or with --new, it checks all new files.
+# do_lint [--all | FILE...]: without files, it checks all that are not exempt. clang-tidy is slow, so
+# without --all it checks only those that the changes since the last release can affect.
 do_lint() {
-  local file all=() cpp=() shell=() javascript=() python=() typed=() sets=(shell) found=()
+  local file all=() cpp=() tidied=() shell=() javascript=() python=() typed=() sets=(shell) found=()
+  local scope=named
+  case $* in
+    '' | --new) scope=changed ;;
+    --all) scope=all ;;
+    -* | *' -'*) die "lint takes either --all or files, but got \"$*\"" 64 ;;
+  esac
   need new
   cd "$root" || exit
   mkdir -p build/lint
-  if [[ $# == 0 || $1 == --new ]]; then
-    exempt_commit >/dev/null
+  if [[ $scope != named ]]; then
+    commit_in release >/dev/null
     mapfile -t all < <(new_files)
     shell=(dev .ci/run)
   else
@@ -90,7 +110,14 @@ do_lint() {
       python) python+=("$file") ;;
     esac
   done
-  [[ ${#cpp[@]} == 0 ]] || sets+=(format program tests clang lint)
+  tidied=("${cpp[@]}")
+  if [[ $scope == changed ]]; then
+    # A failure inside a process substitution would go unnoticed, and select no file.
+    affected_since_last_release "${cpp[@]}" >build/lint/affected.txt
+    mapfile -t tidied <build/lint/affected.txt
+  fi
+  [[ ${#cpp[@]} == 0 ]] || sets+=(format)
+  [[ ${#tidied[@]} == 0 ]] || sets+=(program tests clang lint)
   [[ ${#javascript[@]} == 0 ]] || sets+=(scripts)
   [[ ${#python[@]} == 0 ]] || sets+=(python)
   need "${sets[@]}"
@@ -108,7 +135,7 @@ do_lint() {
   for file in "${javascript[@]}"; do [[ $file == tests/accuracy/* ]] || typed+=("$file"); done
   check "TypeScript's checkJs" node build/lint/javascript/types.js -- "${typed[@]}"
   check clang-format clang-format-19 --dry-run --Werror -- "${cpp[@]}"
-  check clang-tidy tidy -- "${cpp[@]}"
+  check clang-tidy tidy -- "${tidied[@]}"
   [[ ${#found[@]} == 0 ]] ||
     die "these linters found problems: $(printf '%s, ' "${found[@]}" | sed 's/, $//')"
 }
@@ -146,19 +173,31 @@ javascript_linters() {
   cp tools/scripts/javascript/*.js "$folder/"
 }
 
-# clang-tidy needs the compile commands and the generated headers. Their commands are run directly,
-# because ninja would first build every library that their target links.
-configure_for_tidy() {
+# configure_for_parsing <tree> <cmake option...>: writes the compile commands and the generated
+# headers. The headers' commands are run directly, because ninja would first build every library
+# that their target links.
+configure_for_parsing() {
   local tree=$1 header
-  cmake --preset clang -B "$tree" -DLOCKSTEP_TESTS=ON -DCMAKE_UNITY_BUILD=ON || return
+  cmake --preset clang -B "$tree" -DLOCKSTEP_TESTS=ON "${@:2}" || return
   ninja -C "$tree" -t targets all | sed -n 's/^\(generated\/.*\.h[a-z]*\): CUSTOM_COMMAND$/\1/p' |
     while read -r header; do
       ninja -C "$tree" -t commands -s "$header" | (cd "$tree" && sh -e) || return
     done
 }
 
+lint_cache() { printf '%s' "${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lint"; }
+
 tidy() {
-  configure_for_tidy build/lint/tree >build/lint/cmake.log 2>&1 ||
+  configure_for_parsing build/lint/tree -DCMAKE_UNITY_BUILD=ON >build/lint/cmake.log 2>&1 ||
     { cat build/lint/cmake.log && return 1; }
-  tools/scripts/tidy.py build/lint/tree "${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lint" "$@"
+  tools/scripts/tidy.py build/lint/tree "$(lint_cache)" "$@"
+}
+
+do_includes() {
+  need program tests clang
+  cd "$root" || exit
+  mkdir -p build/lint
+  configure_for_parsing build/lint/includes >build/lint/includes.log 2>&1 ||
+    die "CMake failed: see build/lint/includes.log"
+  tools/scripts/missing_includes.py build/lint/includes "$(lint_cache)"
 }

@@ -173,8 +173,9 @@ libstdc++-12-dev-arm64-cross | lint | lets clang-tidy check the arm64 port
 clang-format-19      | format  | formats C++
 clang-tidy-22        | lint    | static checks of C++
 libpq-dev            | lint    | lets clang-tidy check the accuracy case that uses it
-python3              | lint    | runs clang-tidy and caches its results
+clang-22             | lint    | precompiles headers for clang-tidy
 git                  | new     | finds the files that the linters check
+python3              | new     | selects the files for clang-tidy, and runs the release check
 shellcheck           | shell   | checks new shell scripts
 nodejs               | scripts | runs ESLint and TypeScript on new JavaScript
 flake8               | python  | checks new Python
@@ -308,9 +309,9 @@ purpose_of() {
     wheel) echo "The wheel (./dev package)" ;;
     image) echo "The container image (./dev package)" ;;
     podman) echo "The image's test (./dev package --check)" ;;
-    clang) echo "The second compiler (./dev test --preset clang, ./dev digests)" ;;
+    clang) echo "The second compiler (./dev includes, ./dev digests)" ;;
     arm64) echo "The cross build (./dev arm64)" ;;
-    arm64-vm) echo "The arm64 virtual machine (./dev arm64)" ;;
+    arm64-vm) echo "The arm64 virtual machine (./dev arm64 --machine)" ;;
     fuzz) echo "The fuzzers (./dev fuzz)" ;;
     format) echo "Code formatting (./dev format)" ;;
     lint) echo "The static checks (./dev lint)" ;;

@@ -14,6 +14,7 @@ rm -rf "$folder" && mkdir -p "$folder"
   xargs -0 sh -c 'ls -d "$@" 2>/dev/null || true' sh | tar -cf - -T -) | tar -xf - -C "$folder"
 cd "$folder"
 mkdir -p tests/faults build
+export XDG_CACHE_HOME=$PWD/build/cache
 
 # fault <linter> <file> <expected finding>: writes stdin to the file and to an exempt copy.
 faults=()
@@ -88,7 +89,7 @@ for one in "${faults[@]}"; do
 done
 git config user.name tests && git config user.email tests@localhost
 git commit -qm 'a release'
-git rev-parse HEAD >.ci/release
+git rev-parse HEAD | tee .ci/last-release >.ci/release
 
 if ./dev lint >lint.log 2>&1; then
   echo "the linters passed files with defects"
@@ -108,8 +109,26 @@ if [[ -f tests/faults/slow.hpp ]]; then
   printf '#pragma once\n' >tests/faults/later.hpp
   ./dev lint tests/faults/{user.cpp,later.hpp} >lint.log 2>&1 || { cat lint.log && exit 1; }
   printf 'inline int BadName = 0;\n' >>tests/faults/later.hpp
+  # This run ignores the header's findings, so its cached pass must not count for the next one.
+  tools/scripts/tidy.py build/lint/tree "$XDG_CACHE_HOME/lockstep-lint" tests/faults/user.cpp
   ! ./dev lint tests/faults/{user.cpp,later.hpp} >lint.log 2>&1 || { echo "a changed header passed" && exit 1; }
   grep -qF readability-identifier-naming lint.log
+fi
+
+# Three units with the same flags share a precompiled header, which must hide no finding. The last
+# one also lacks an include.
+if [[ -f tests/faults/slow.hpp ]]; then
+  mkdir build/small
+  printf '#include <string>\nint BadName = 0;\n' >tests/faults/second.cpp
+  printf 'std::string third();\n' >tests/faults/third.cpp
+  for file in "$PWD"/tests/faults/{moved,second,third}.cpp; do
+    printf '{"file": "%s", "command": "clang++-19 -std=c++20 -I%s -o x"}\n' "$file" "$PWD"
+  done | paste -sd, | sed 's/.*/[&]/' >build/small/compile_commands.json
+  tools/scripts/tidy.py build/small build/cache tests/faults/{{moved,second,third}.cpp,slow.hpp} >lint.log || true
+  tools/scripts/missing_includes.py build/small build/cache >>lint.log || true
+  for words in use-after-move unnecessary-value-param identifier-naming '2 of 3 files'; do
+    grep -qF "$words" lint.log || { cat lint.log && echo "not reported: $words" && exit 1; }
+  done
 fi
 
 echo "found: ${#faults[@]} faults of ${#faults[@]}"
