@@ -18,5 +18,5 @@ jobs:
   sanitizers:
     uses: ./.github/workflows/dev.yml
     with:
-      name: clang-asan
-      command: ./dev test --preset clang-asan
+      name: asan
+      command: ./dev release-check asan

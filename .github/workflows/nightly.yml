@@ -8,14 +8,23 @@ on:
 permissions:
   contents: read
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v6
+      - id: list
+        run: |
+          jobs=$(tools/scripts/release_check.py release-check --nightly)
+          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
   check:
+    needs: list
     strategy:
       fail-fast: false
       matrix:
-        # release.yml builds and tests the packages.
-        part: [long, stacks, real, playground, browser, accuracy, clang, asan, tsan, digests,
-          arm64, fuzz, docs, workflows]
+        include: ${{ fromJSON(needs.list.outputs.jobs) }}
     uses: ./.github/workflows/dev.yml
     with:
-      name: ${{ matrix.part }}
-      command: ./dev release-check ${{ matrix.part }}
+      name: ${{ matrix.name }}
+      command: ${{ matrix.command }}

@@ -32,14 +32,14 @@ arm64_libraries() {
   packages_in program tests | cut -d'|' -f1 | grep -e '-dev$'
 }
 
-# build_arm64 [target...]: builds build/arm64/lockstep and the other targets.
+# build_arm64 <target...>
 build_arm64() {
   local sysroot=$root/build/arm64/sysroot libraries
   need program arm64
   mapfile -t libraries < <(arm64_libraries)
   [[ -d $sysroot ]] || unpack_arm64 "$sysroot" "${libraries[@]}"
   configure arm64 LOCKSTEP_TESTS=ON ${LOCKSTEP_REPOSITORY:+"LOCKSTEP_REPOSITORY=$LOCKSTEP_REPOSITORY"}
-  compile arm64 lockstep "$@"
+  compile arm64 "$@"
 }
 
 compare_arm64_digests() {
@@ -69,11 +69,26 @@ make_arm64_guest() {
   /sbin/depmod -b "$1" "$(ls "$1/lib/modules")"
 }
 
-do_arm64() {
+test_in_arm64_machine() {
   local guest=$root/build/arm64/guest
-  need program tests arm64 arm64-vm
-  build_arm64 lockstep_digests programs_tests
-  compare_arm64_digests "${1:-50}"
+  need arm64-vm
+  build_arm64 lockstep programs_tests
   [[ -d $guest ]] || make_arm64_guest "$guest"
   "$root/tests/arm64/run_in_vm.sh" "$guest" tests/arm64/real_programs.sh
+}
+
+# do_arm64 [--machine] [RUNS]
+do_arm64() {
+  local machine=no runs=50 word
+  for word in "$@"; do
+    case $word in
+      --machine) machine=yes ;;
+      '' | *[!0-9]*) die "unknown argument \"$word\". Usage: ./dev arm64 [--machine] [RUNS]" 64 ;;
+      *) runs=$word ;;
+    esac
+  done
+  need program tests arm64
+  build_arm64 lockstep_digests
+  compare_arm64_digests "$runs"
+  [[ $machine == no ]] || test_in_arm64_machine
 }

@@ -30,7 +30,7 @@ debian_release() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
 # Writes all packages to build/packages. On x86-64, it also cross-builds them for arm64, except for
 # the image, whose installation scripts must run on their own architecture.
 do_package() {
-  local folder=$root/build/packages cross=no check=no suites=() word
+  local folder=$root/build/packages cross=no check=no source=yes suites=() word
   local portable=(tarball wheel npm) image=(image)
   [[ $(uname -m) != x86_64 ]] || cross=yes
   for word in "$@"; do
@@ -38,6 +38,7 @@ do_package() {
       *:--native) cross=no ;;
       *:--no-image) image=() ;;
       *:--deb-only) portable=() image=() ;;
+      *:--no-source) source=no ;;
       *:--check) check=yes ;;
       yes:[a-z]*) suites+=("$word") ;;
       *) die "unknown argument \"$word\". Run \`./dev help\` to list the options of package" 64 ;;
@@ -53,12 +54,17 @@ do_package() {
   rm -rf "$folder"
   package_preset release "$folder" "${portable[@]}" "${image[@]}"
   if [[ $cross == yes ]]; then
-    build_arm64
+    build_arm64 lockstep
     package_preset arm64 "$folder" "${portable[@]}"
   fi
   say "Saved to build/packages:"
   (cd "$folder" && du -h -- *) >&2
-  [[ $check == no ]] || check_packages "$folder" "${suites[@]}"
+  [[ $check == yes ]] || return 0
+  [[ ${#suites[@]} -gt 0 ]] || suites=(bookworm trixie)
+  check_packages "$folder" "${suites[@]}"
+  [[ $source == yes ]] || return 0
+  [[ " ${suites[*]} " != *" $(debian_release) "* ]] || do_clone-check
+  do_fetch-check
 }
 
 # package_preset <preset> <directory> [format...]
@@ -68,12 +74,11 @@ package_preset() {
   "$root/tools/packaging/make.sh" "$root/build/$1" "${@:2}"
 }
 
-# check_packages <directory> [suite...]: tests this machine's architecture in clean roots of these
+# check_packages <directory> <suite...>: tests this machine's architecture in clean roots of these
 # Debian releases, which needs root and a network. Another release needs its own Debian packages.
 check_packages() {
   local folder=$1 tests=$root/tests/packages machine tarball image suite other
   shift
-  [[ $# -gt 0 ]] || set -- bookworm trixie
   machine=$(uname -m)
   tarball=$(find "$folder" -name "lockstep-*-linux-$machine.tar.gz")
   image=$(find "$folder" -name "lockstep-*-image-$machine.tar.zst")
@@ -85,14 +90,26 @@ check_packages() {
       "$tests/wheel.sh" "$folder"/lockstep-*_"$machine".whl "$tarball" "$suite"
       "$tests/npm.sh" "$folder"/lockstep-*-npm-"$machine".tgz "$tarball" "$suite"
     fi
-    "$tests/git_clone.sh" "$suite" "$other"
+    [[ -z $other ]] || "$tests/git_clone.sh" "$suite" "$other"
     "$tests/deb.sh" "${other:-$folder}" "$suite"
   done
   if [[ -n $image ]]; then
     need podman
     "$tests/image.sh" "$image" "$tarball"
   fi
-  "$tests/git_fetch.sh"
+}
+
+# Builds and installs a clone in a clean chroot, as the README describes.
+do_clone-check() {
+  need deb
+  "$root/tests/packages/git_clone.sh"
+}
+
+# Builds a project that gets Lockstep with CMake's FetchContent, in a clean chroot.
+do_fetch-check() {
+  need deb
+  program release
+  "$root/tests/packages/git_fetch.sh"
 }
 
 # Tests only the Debian packages, in a clean chroot of this machine's Debian release.

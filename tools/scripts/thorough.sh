@@ -12,19 +12,25 @@ digests_of() {
   printf '%s' "$file"
 }
 
-# The same scenarios must give the same digests with every compiler and number of workers.
+# do_digests [RUNS] [PRESET...]: the same scenarios must give the same digests with every compiler
+# and number of workers. The first preset runs them on one worker, and the others on several.
 do_digests() {
-  local runs=${1:-1000} reference other differs=no build
-  need program tests clang
-  reference=$(digests_of release "$runs" 1)
-  for build in "release 2" "clang 1" "asan $jobs"; do
-    # shellcheck disable=SC2086  # The preset and the workers are separate arguments.
-    other=$(digests_of ${build% *} "$runs" ${build#* })
+  local runs=1000 workers=$((jobs > 2 ? jobs : 2)) reference other differs=no preset
+  [[ ! ${1:-} =~ ^[0-9]+$ ]] || { runs=$1 && shift; }
+  [[ $# -gt 0 ]] || set -- quick release clang-asan
+  [[ $# -gt 1 ]] || set -- "$1" "$1"
+  for preset in "$@"; do
+    known_preset "$preset"
+    # shellcheck disable=SC2046  # The sets are separate arguments.
+    need program tests $(compiler_of "$preset")
+  done
+  reference=$(digests_of "$1" "$runs" 1)
+  for preset in "${@:2}"; do
+    other=$(digests_of "$preset" "$runs" "$workers")
     cmp -s "$reference" "$other" || { differs=yes; diff "$reference" "$other" | head -n 5 || true; }
   done
   [[ $differs == no ]] || die "the digests differ; the first differences are shown above"
-  printf '%s scenarios gave the same digests: gcc -O2, clang -O2, gcc -O0 with sanitizers, %s\n' \
-    "$runs" "1 and 2 workers"
+  echo "$runs scenarios gave the same digests with 1 worker ($1) and $workers workers (${*:2})"
   tail -n 1 "$reference"
 }
 
