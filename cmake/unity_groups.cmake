@@ -201,6 +201,6 @@ lockstep_compile_alone(cli command_line browse/folder_server)
 # It defines TOML_IMPLEMENTATION, which must precede every include of toml++.
 lockstep_compile_alone(formats syntax/toml_parser)
 lockstep_unity_group(harness/directed orders data_comparison interleavings load_shrinking
-  serial_oracle window_search)
+  serial_oracle window_search fresh_runs remembered_runs unread_stores)
 lockstep_unity_group(programs/deployment/directed conductor change_queries changed_data job_turns)
 lockstep_unity_group(tests/programs copies/copies_test copies/runtimes_test)

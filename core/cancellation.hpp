@@ -21,6 +21,10 @@ class CancellationScope {
     const CancellationScope* const scope = current();
     return scope != nullptr && scope->should_stop_ && scope->should_stop_();
   }
+  /// Lets another thread stop with this one. It is empty outside of a scope.
+  static std::function<bool()> of_this_thread() {
+    return is_active() ? current()->should_stop_ : nullptr;
+  }
 
  private:
   static const CancellationScope*& current() {

@@ -244,6 +244,18 @@ inline bool is_preamble(const Event& event) {
   return event.action == Event::Action::setup || event.action == Event::Action::begin;
 }
 
+/// Whether the request writes, locks or commits, or may do so unseen.
+inline bool may_change(const Event& event) {
+  if (event.protocol == Protocol::http) return event.name != "GET" && event.name != "HEAD";
+  if (event.action == Event::Action::received) return false;
+  return event.protocol == Protocol::unknown || event.action == Event::Action::commit ||
+         !event.is_understood || !event.script.empty() || event.action == Event::Action::write ||
+         std::ranges::any_of(event.accesses, &DataAccess::writes) ||
+         std::ranges::any_of(event.locks, [](const LockOperation& lock) {
+           return lock.kind != LockOperation::Kind::check;
+         });
+}
+
 struct ObservedConnection {
   /// A `server` is a service or a proxy. A `tool` is the load or the query of an invariant.
   enum class Origin : std::uint8_t { application, server, tool };

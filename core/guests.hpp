@@ -57,6 +57,10 @@ class Guests {
     std::string distrust{};
     /// Pauses that stand for CPU time which the programs used but which was not simulated.
     std::vector<Fault> cpu_time_as_pauses{};
+    /// An application had neither an invariant nor a lock. Any other reason for distrust comes
+    /// first.
+    bool has_nothing_to_check = false;
+    bool has_spinning_thread = false;  // That is why the run is `undecided`.
   };
 
   virtual ~Guests() = default;

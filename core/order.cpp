@@ -6,6 +6,7 @@
 #include <charconv>
 #include <sstream>
 
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 
@@ -133,7 +134,8 @@ Duration length_of_faults_at_stop(const Scenario& scenario) {
   for (const Fault& fault : scenario.faults) {
     if (fault.when.step != stop_step) continue;
     // A message is delayed by at least half of the amount.
-    length = std::max(length, fault.kind == "delay" ? Duration(fault.amount) / 2 : fault.lasts);
+    length = std::max(length,
+                      fault.kind == FaultKindId::delay ? Duration(fault.amount) / 2 : fault.lasts);
   }
   return length;
 }

@@ -72,6 +72,14 @@ struct Onset {
   WorldTime by{};     // It fails in a run whose programs have written nothing since.
 };
 
+/// The causes of Outcome::gave_up on which a decision depends.
+enum class GiveUpReason : std::uint8_t {
+  other,
+  nothing_to_check,  // Only a comparison of several runs can check this application.
+  spinning_thread,   // It may wait for another thread, which may come first with another seed.
+  not_repeatable     // A program uses something that cannot be simulated.
+};
+
 struct Experiment;
 
 struct Outcome {
@@ -96,6 +104,7 @@ struct Outcome {
   std::optional<Onset> onset{};                 // always empty; `experiment` replaces it
   std::map<std::size_t, CallStack> stacks{};    // by Event::index; empty unless asked for
   std::shared_ptr<const Experiment> experiment{};  // null unless asked for
+  GiveUpReason gave_up_because = GiveUpReason::other;
 };
 
 }  // namespace lockstep

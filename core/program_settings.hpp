@@ -49,11 +49,6 @@ constexpr std::string_view preemption_setting = "preemption";
 /// The setting that lists Redis keys which are no locks, one on each line and without their IDs.
 constexpr std::string_view plain_keys_setting = "plain_keys";
 
-/// Outcome::gave_up of a deployment that only a comparison of several runs can check.
-constexpr const char* nothing_to_check =
-    "no lock was seen and no invariant is defined: add an [[invariant]], or log patterns under "
-    "[holds]";
-
 inline bool has_flag(const Settings& settings, std::string_view name) {
   return settings.contains(name) && settings.flag(name);
 }

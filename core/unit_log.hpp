@@ -38,7 +38,8 @@ struct UnitLog {
   std::optional<std::size_t> stop{};  // the visit at which a unit stopped
   WorldTime resumed = WorldTime::max();
   bool is_complete = false;
-  std::vector<DataItem> data{};  // that the units have changed
+  std::vector<DataItem> data{};           // that the units have changed
+  std::map<std::string, bool> is_read{};  // for each service, whether `data` has its changes
   std::string data_error = "the run ended before its data was read";
 };
 

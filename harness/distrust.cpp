@@ -25,6 +25,24 @@ void withdraw_passes(Outcome& outcome, const std::string& explanation) {
   }
 }
 
+bool give_up_on_programs(Outcome& outcome, const std::string& undecided,
+                         const Guests::Problems& problems) {
+  if (!undecided.empty()) {
+    outcome.gave_up = undecided;
+    if (problems.has_spinning_thread) outcome.gave_up_because = GiveUpReason::spinning_thread;
+  } else if (!problems.distrust.empty()) {
+    outcome.gave_up = problems.distrust;
+  } else if (problems.has_nothing_to_check) {
+    outcome.gave_up =
+        "no lock was seen and no invariant is defined: add an [[invariant]], or log patterns under "
+        "[holds]";
+    outcome.gave_up_because = GiveUpReason::nothing_to_check;
+  } else {
+    return false;
+  }
+  return true;
+}
+
 void check_dependence_on_cpu_time(Outcome& outcome, const std::vector<Fault>& pauses,
                                   RunOptions options) {
   const bool is_settled = !outcome.gave_up.empty() || !outcome.failure.empty() ||

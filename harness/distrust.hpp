@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/guests.hpp"
 #include "core/outcome.hpp"
 #include "harness/run.hpp"
 
@@ -17,5 +18,10 @@ void withdraw_passes(Outcome& outcome, const std::string& explanation);
 /// the program's other threads.
 void check_dependence_on_cpu_time(Outcome& outcome, const std::vector<Fault>& pauses,
                                   RunOptions options);
+
+/// Sets Outcome::gave_up, and returns true, if the real programs allow no pass. `undecided` is that
+/// of Guests.
+bool give_up_on_programs(Outcome& outcome, const std::string& undecided,
+                         const Guests::Problems& problems);
 
 }  // namespace lockstep

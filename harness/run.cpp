@@ -346,10 +346,7 @@ class Run {
       outcome_.logs = guests_->logs();
       outcome_.program_errors = std::move(problems.errors);
       outcome_.program_warnings = std::move(problems.warnings);
-      const std::string undecided = guests_->undecided();
-      const std::string& why = undecided.empty() ? problems.distrust : undecided;
-      if (!why.empty()) outcome_.gave_up = why;
-      distrusted_ = !why.empty();
+      distrusted_ = give_up_on_programs(outcome_, guests_->undecided(), problems);
     }
     record.ended_at = world_.now();
     if (record.healed_at == WorldTime{}) record.healed_at = world_.now();

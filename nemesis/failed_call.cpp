@@ -1,5 +1,6 @@
 // A real program's next SQL statement or HTTP call fails, while its connection stays up.
 
+#include "core/fault_kinds.hpp"
 #include "nemesis/node_trouble.hpp"
 
 namespace lockstep {
@@ -8,7 +9,7 @@ namespace {
 constexpr std::string_view timeout_detail = "timeout";
 
 CallFailure call_failure_of(const Fault& fault) {
-  if (fault.kind == "http-error") return CallFailure::http_error;
+  if (fault.kind == FaultKindId::http_error) return CallFailure::http_error;
   return fault.detail == timeout_detail ? CallFailure::sql_timeout : CallFailure::sql_conflict;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "core/fault_kinds.hpp"
 #include "reports/html/picture/sentence.hpp"
 
 namespace lockstep::playground {
@@ -18,10 +19,11 @@ std::string length_text(Duration length) {
 
 std::string fault_label(const Fault& fault, const FaultSpan& span) {
   const std::string target = span.targets.empty() ? "" : span.targets.front();
-  if (fault.kind == "gc-pause") return target + " is paused";
-  if (fault.kind == "partition") return "network partition";
-  if (fault.kind == "delay") return "slow network";
-  if (fault.kind.starts_with("crash") || fault.kind == "power-loss" || fault.kind == "state-loss") {
+  if (fault.kind == FaultKindId::gc_pause) return target + " is paused";
+  if (fault.kind == FaultKindId::partition) return "network partition";
+  if (fault.kind == FaultKindId::delay) return "slow network";
+  if (fault.kind.starts_with("crash") || fault.kind == FaultKindId::power_loss ||
+      fault.kind == FaultKindId::state_loss) {
     return target + " is down";
   }
   return fault.kind;
@@ -43,7 +45,7 @@ std::optional<DragHandle> fault_handle(const Scenario& scenario, const FaultSpan
   handle.from = span.from;
   handle.to = span.from + fault.lasts;
   handle.lane = target;
-  if (fault.kind == "clock-jump") {
+  if (fault.kind == FaultKindId::clock_jump) {
     handle.path = path + "amount";
     handle.kind = DragHandle::Kind::jump;
     handle.name = target + "'s clock jumps";
@@ -52,7 +54,7 @@ std::optional<DragHandle> fault_handle(const Scenario& scenario, const FaultSpan
     handle.to = span.from + Duration(fault.amount);
     return handle;
   }
-  if (fault.kind == "clock-drift") {
+  if (fault.kind == FaultKindId::clock_drift) {
     handle.path = path + "amount";
     handle.kind = DragHandle::Kind::drift;
     handle.name = fmt::format("{} on {}'s clock", reports::format_rounded(lease), target);
@@ -62,7 +64,8 @@ std::optional<DragHandle> fault_handle(const Scenario& scenario, const FaultSpan
     handle.to = span.from + elapsed_with_drift(lease, fault.amount);
     return handle;
   }
-  if (fault.kind == "delay" && Duration(fault.amount) > fault.lasts) {  // a few very late messages
+  if (fault.kind == FaultKindId::delay &&
+      Duration(fault.amount) > fault.lasts) {  // a few very late messages
     handle.path = path + "amount";
     handle.kind = DragHandle::Kind::delay;
     handle.name = "message delay";

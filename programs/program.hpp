@@ -221,8 +221,12 @@ class Run {
   /// Why the run is inconclusive: a program did something unsupported, or exceeded a limit. The
   /// text names the node, the program and the call. Empty if nothing of the kind happened.
   const std::string& undecided() const { return undecided_; }
-  void give_up(std::string why) {
-    if (undecided_.empty()) undecided_ = std::move(why);
+  /// Whether that is because a thread computed for too long without a syscall.
+  bool has_spinning_thread() const { return has_spinning_thread_; }
+  void give_up(std::string why, bool is_spinning = false) {
+    if (!undecided_.empty()) return;
+    undecided_ = std::move(why);
+    has_spinning_thread_ = is_spinning;
   }
 
   /// If there is a load, the start of the programs lasts until it begins.
@@ -253,6 +257,7 @@ class Run {
   std::unique_ptr<Machines> machines_;
   std::vector<Host> hosts_;
   std::string undecided_;
+  bool has_spinning_thread_ = false;
   HostFiles host_files_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/fault_kinds.hpp"
 
 namespace lockstep {
 namespace {
@@ -28,8 +29,9 @@ LeaderClaim claim_of(const Case& judged, const std::string& server) {
 WorldTime step_down_deadline(const Record& record, const LedSpan& old, const LedSpan& next) {
   WorldTime deadline = next.from;
   for (const FaultSpan& fault : record.faults) {
-    const bool stalls =
-        fault.kind == "gc-pause" || fault.kind == "process-pause" || fault.kind == "slow-disk";
+    const bool stalls = fault.kind == FaultKindId::gc_pause ||
+                        fault.kind == FaultKindId::process_pause ||
+                        fault.kind == FaultKindId::slow_disk;
     if (!stalls || fault.from > deadline || std::ranges::count(fault.targets, old.server) == 0) {
       continue;
     }
@@ -42,7 +44,7 @@ Verdict two_leaders(const Record& record, const LedSpan& old, const LedSpan& nex
                     std::string explanation) {
   // A server that has lost its disk has forgotten its votes, which no protocol allows for.
   const bool lost_disk = std::ranges::any_of(record.faults, [at](const FaultSpan& fault) {
-    return fault.kind == "state-loss" && fault.from <= at;
+    return fault.kind == FaultKindId::state_loss && fault.from <= at;
   });
   Verdict verdict{.property = {},
                   .status = Status::violated,

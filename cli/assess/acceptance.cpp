@@ -111,9 +111,10 @@ std::optional<std::string> acceptance_of(const TestJob& job, const std::string& 
 void check_margins(reports::TestReport& report) {
   for (const reports::TestFinding& finding : report.findings) {
     const bool is_measured = finding.margin && finding.margin->lease == 0s;
-    if (finding.relied_on == 0 || is_measured || !report.unknown.empty()) continue;
-    report.unknown = fmt::format("the margin of {} could not be measured", finding.id);
-    report.remedy = "Give the test more time, or accept this risk without a margin.";
+    if (finding.relied_on == 0 || is_measured) continue;
+    report.gaps.push_back({GapKind::unmeasured_margin,
+                           fmt::format("the margin of {} could not be measured", finding.id),
+                           "Give the test more time, or accept this risk without a margin."});
   }
 }
 

@@ -38,7 +38,7 @@ Scenario with_lock_of(Scenario run, const DrawOptions& other) {
 
 class Recommender {
  public:
-  Recommender(const TestJob& job, FinishedTest& finished, assess::WorkerPool& pool,
+  Recommender(const TestJob& job, FinishedTest& finished, WorkerPool& pool,
               const std::function<bool()>& should_stop)
       : job_(job), finished_(finished), pool_(pool), should_stop_(should_stop) {}
 
@@ -111,19 +111,19 @@ class Recommender {
 
   const TestJob& job_;
   FinishedTest& finished_;
-  assess::WorkerPool& pool_;
+  WorkerPool& pool_;
   const std::function<bool()>& should_stop_;
 };
 
 }  // namespace
 
-void recommend_locks(const TestJob& job, FinishedTest& finished, assess::WorkerPool& pool,
+void recommend_locks(const TestJob& job, FinishedTest& finished, WorkerPool& pool,
                      const std::function<bool()>& should_stop) {
   Recommender recommender(job, finished, pool, should_stop);
   reports::TestReport& report = finished.report;
   const Backend& lock = *find_backend(job.options.base.lock);
   const Defect* const defect = defect_of(lock.name);
-  if (status_of(report) != reports::TestStatus::bug) {
+  if (status_of(report) != TestStatus::bug) {
     if (lock.quorum > 1 && job.request.scenario.lock == lock.name) recommender.fence_quorum();
     if (defect != nullptr && job.options.given.empty() && job.selection.is_all)
       report.warnings.push_back("this lock has a known defect, which no run showed as a bug. " +

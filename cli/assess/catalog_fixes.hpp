@@ -2,12 +2,12 @@
 // Recommends another built-in lock for a finding, after testing that lock.
 
 #include "cli/assess/test_runner.hpp"
-#include "harness/assess/worker_pool.hpp"
+#include "harness/worker_pool.hpp"
 
 namespace lockstep {
 
 /// Replaces the fixes of a model's findings. A bug's fix then is verified, or says that it is not.
-void recommend_locks(const TestJob& job, FinishedTest& finished, assess::WorkerPool& pool,
+void recommend_locks(const TestJob& job, FinishedTest& finished, WorkerPool& pool,
                      const std::function<bool()>& should_stop);
 
 }  // namespace lockstep

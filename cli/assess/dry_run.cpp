@@ -9,7 +9,6 @@
 #include <set>
 #include <thread>
 
-#include "cli/assess/serial_test.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/scaffold/source_hints.hpp"
 #include "core/events.hpp"
@@ -21,6 +20,7 @@
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/profile.hpp"
+#include "harness/assess/status/comparison_gaps.hpp"
 #include "harness/isolation/divergence.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -237,7 +237,7 @@ TextLines warning_lines(const Outcome& outcome, const EventLog& log) {
 /// A run with faults is longer than this one, and failures lead to more runs.
 std::string estimate_of(assess::Plan& plan, const Outcome& outcome, Duration one_run,
                         std::uint64_t workers) {
-  if (lacks_only_a_check(outcome) && assess::did_work(outcome))
+  if (assess::lacks_only_a_check(outcome) && assess::did_work(outcome))
     return "compares overlapping requests with their serial orders. Faults need an invariant or a "
            "lock";
   std::vector<assess::Trial> trials = plan.next_round();
@@ -267,7 +267,7 @@ std::string problem_of(const Outcome& outcome, const assess::Plan& plan) {
     problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
   if (problem.empty() && !plan.is_complete())
     problem = "the programs did no work that could be tested";
-  if (lacks_only_a_check(outcome) && assess::did_work(outcome) && outcome.diverged.empty())
+  if (assess::lacks_only_a_check(outcome) && assess::did_work(outcome) && outcome.diverged.empty())
     problem.clear();
   return problem;
 }

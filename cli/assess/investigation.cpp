@@ -133,7 +133,7 @@ Outcome Investigation::explained_run() {
                         std::bind_front(&Investigation::command_for_risk, this));
     return outcome;
   }
-  find_needed_faults(outcome, [&](const Scenario& other) { return reduction_.outcome_of(other); });
+  find_needed_faults(outcome, reduction_.runs());
   if (!CancellationScope::is_cancelled()) try_fixes(outcome, std::nullopt, {});
   if (!CancellationScope::is_cancelled()) find_source_lines(outcome, bounds);
   return outcome;

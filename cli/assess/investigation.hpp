@@ -7,6 +7,7 @@
 
 #include "cli/assess/test_job.hpp"
 #include "cli/assess/test_progress.hpp"
+#include "harness/assess/experiments/director.hpp"
 #include "harness/assess/experiments/reduction.hpp"
 #include "reports/assess/test_report.hpp"
 
@@ -20,7 +21,8 @@ struct InvestigationContext {
   const std::atomic<bool>& is_interrupted;
   std::function<bool()> ends_shrinking;
   std::function<bool()> ends_explaining;
-  assess::KnownRuns runs{};
+  directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
+  directed::RememberedRuns runs{fresh};
   std::atomic<bool> was_hurried = false;
 };
 

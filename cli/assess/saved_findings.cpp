@@ -204,16 +204,16 @@ void add_saved_findings(TestJob& job) {
 }
 
 void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult>& results,
-                       reports::TestReport& report) {
+                       bool could_show_fix, reports::TestReport& report) {
   auto result = results.begin();
   for (const SavedRunOfTest& saved : job.saved) {
     assess::SavedResult made = saved.is_selected ? *result++ : assess::SavedResult();
-    made.was_checked &= !report.lacks_precondition;
+    made.was_checked &= could_show_fix;
     const reports::SavedFindingResult one = result_of_saved(saved, made, job);
     const bool is_open = one.result == SavedStatus::missed || one.result == SavedStatus::not_tried;
-    if (job.has_only_saved_runs && is_open && report.unknown.empty()) {
-      report.unknown = "the saved run " + one.text;
-      report.remedy = "Run the whole test, which tries that fault at today's points.";
+    if (job.has_only_saved_runs && is_open) {
+      report.gaps.push_back({GapKind::unchecked_saved_run, "the saved run " + one.text,
+                             "Run the whole test, which tries that fault at today's points."});
     }
     if (saved.notes.id.empty()) continue;  // A scenario's own run is no finding.
     report.saved.push_back(one);

@@ -25,7 +25,7 @@ void add_saved_findings(TestJob& job);
 
 /// Adds the result of each saved run to the report.
 void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult>& results,
-                       reports::TestReport& report);
+                       bool could_show_fix, reports::TestReport& report);
 
 /// If the target is a finding whose statement is gone, returns a job that tries its faults at all
 /// of today's points instead.

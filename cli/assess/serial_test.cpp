@@ -3,23 +3,16 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <list>
 #include <ranges>
 
-#include "cli/assess/test_coverage.hpp"
 #include "core/cancellation.hpp"
-#include "core/program_settings.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/assess/status/comparison_gaps.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
-
-constexpr const char* overlapping_requests = "overlapping requests against their serial orders";
-constexpr std::size_t most_named_fields = 6;
-constexpr std::size_t most_kept_runs = 200;
 
 std::vector<std::string> accepted_data_of(const TestJob& job) {
   std::vector<std::string> patterns;
@@ -28,15 +21,6 @@ std::vector<std::string> accepted_data_of(const TestJob& job) {
                          accepted_data_in);
   std::erase(patterns, "");
   return patterns;
-}
-
-std::string uncompared_data(const std::set<std::string>& ignored) {
-  std::vector<std::string> names(ignored.begin(), ignored.end());
-  if (names.size() > most_named_fields) {
-    names.resize(most_named_fields);
-    names.push_back(fmt::format("{} more", ignored.size() - most_named_fields));
-  }
-  return fmt::format("data that varies between serial runs ({})", reports::listed(names));
 }
 
 bool has_load_with_steps(const Scenario& scenario) {
@@ -53,19 +37,8 @@ std::string accepted_data_in(const std::string& id) {
   return id.starts_with(prefix) ? id.substr(prefix.size()) : "";
 }
 
-bool lacks_only_a_check(const Outcome& run) {
-  const ApplicationLog& application = run.record.application;
-  return run.gave_up == nothing_to_check && !application.requests.empty();
-}
-
 SerialTest::SerialTest(const TestJob& job, const assess::Findings& findings)
-    : job_(job), findings_(findings) {
-  const bool lacks_rivals =
-      !findings.evidence.has_invariants && !findings.saw_contention && findings.obstacle.empty();
-  is_only_check_ = findings.first_run &&
-                   (lacks_only_a_check(*findings.first_run) || lacks_rivals) &&
-                   findings.list.empty();
-}
+    : job_(job), findings_(findings), is_only_check_(assess::needs_comparison(findings)) {}
 
 bool SerialTest::is_due() const {
   if (!findings_.first_run || findings_.has_bug() || !findings_.divergence.empty()) return false;
@@ -77,7 +50,8 @@ bool SerialTest::is_due() const {
   return is_only_check_ || (job_.shard.index == 0 && job_.request.serializable);
 }
 
-void SerialTest::run(const assess::LockType& type, const std::function<void()>& on_start) {
+void SerialTest::run(const assess::LockType& type, WorkerPool& pool,
+                     const std::function<void()>& on_start) {
   has_run_ = is_due();
   if (!has_run_) return;
   on_start();
@@ -87,24 +61,11 @@ void SerialTest::run(const assess::LockType& type, const std::function<void()>& 
       .has_only_saved = job_.has_only_saved_runs};
   for (const SavedRunOfTest& saved : job_.saved_comparisons)
     options.saved.push_back(saved.trial.scenario);
-  std::list<Outcome> known;  // The one that was used last comes last.
-  result_ = directed::compare_with_serial_orders(
-      *findings_.first_run, options, [&](const Scenario& scenario) {
-        const auto found = std::ranges::find(known, scenario, &Outcome::scenario);
-        if (found != known.end()) {
-          known.splice(known.end(), known, found);
-          return *found;
-        }
-        if (CancellationScope::is_cancelled()) return Outcome();
-        ++runs_;
-        if (known.size() == most_kept_runs) known.pop_front();
-        return known.emplace_back(assess::run_trial({.scenario = scenario}, job_.bounds).outcome);
-      });
-  was_cut_short_ = CancellationScope::is_cancelled();
+  directed::FreshRuns runs = assess::fresh_runs(job_.bounds, &pool);
+  result_ = directed::compare_with_serial_orders(*findings_.first_run, options, runs);
   if (!result_.failure) return;
-  Outcome outcome = assess::run_traced(*result_.failure, job_.bounds);
-  const auto untraced = std::ranges::find(known, *result_.failure, &Outcome::scenario);
-  if (CancellationScope::is_cancelled() && untraced != known.end()) outcome = *untraced;
+  Outcome outcome = assess::run_traced(result_.failure->scenario, job_.bounds);
+  if (CancellationScope::is_cancelled()) outcome = *result_.failure;
   outcome.kept_for = {serializable_property};
   Verdict& verdict = outcome.verdicts.emplace_back();
   verdict.property = serializable_property;
@@ -117,64 +78,30 @@ void SerialTest::run(const assess::LockType& type, const std::function<void()>& 
   failure_ = std::move(outcome);
 }
 
-/// Nothing can show the effect of a fault, so a test that asks for one stays UNKNOWN.
-void SerialTest::replace_missing_check(reports::TestReport& report) const {
-  const bool asks_for_faults = std::ranges::any_of(
-      job_.selection.risks, [](FaultId id) { return id != FaultId::contention; });
-  const auto load =
-      std::ranges::find(findings_.evidence.loads, false, &LoadEvidence::has_succeeded);
-  if (load != findings_.evidence.loads.end()) {
-    report.unknown = fmt::format("the load {} never succeeded", load->name);
-    report.remedy = remedy_for_failed_load(*load);
-  } else if (!asks_for_faults) {
-    report.unknown = report.remedy = "";
-  }
-  if (job_.has_only_saved_runs) return;
-  report.not_tested = {"crashes and all other faults (they need an [[invariant]] or a lock)",
-                       "code that these runs did not reach"};
-}
-
-void SerialTest::report_gaps(reports::TestReport& report) const {
-  const bool is_unfinished = was_cut_short_ && !failure_;
-  if (is_unfinished && report.unknown.empty()) {
-    report.unknown = fmt::format("the test ended after {}, which is too early",
-                                 reports::counted(result_.compared, "interleaving"));
-    report.remedy = "Give it more time with --budget, or test fewer loads at a time.";
-  } else if (!result_.obstacle.empty() && report.unknown.empty()) {
-    report.unknown = "the requests could not be compared with their serial orders";
-    report.remedy = fmt::format("Fix this problem: {}.{}", result_.obstacle,
-                                is_only_check_ ? " Or add an [[invariant]]." : "");
-  }
-  report.was_cut_short |= is_unfinished;
-  if (was_cut_short_ && failure_ && !result_.experiment)
-    report.warnings.emplace_back("there was no time to find the cause, so raise --budget");
-  const bool is_tested = result_.obstacle.empty() && !is_unfinished;
-  (is_tested ? report.tested : report.not_tested).emplace_back(overlapping_requests);
-  if (result_.skipped > 0)
-    report.not_tested.push_back(fmt::format(
-        "{} of {}{}", reports::grouped(result_.skipped),
-        reports::counted(result_.skipped + result_.compared, "interleaving"),
-        was_cut_short_ ? "" : " (they have three requests or unrelated ones, or gave no result)"));
-  if (has_load_with_steps(job_.options.base))
-    report.not_tested.emplace_back("the responses before the last step of a request");
-  if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));
-  for (const std::string& pattern : accepted_data_of(job_))
-    report.not_tested.push_back(pattern + " (its differences are accepted)");
-}
-
 void SerialTest::complete(reports::TestReport& report) const {
   if (!has_run_) {
     if (job_.request.serializable && job_.shard.index == 0 && !job_.has_only_saved_runs)
-      report.not_tested.emplace_back(overlapping_requests);
-    if (job_.has_only_saved_runs && !job_.saved_comparisons.empty() && report.unknown.empty())
-      report.unknown = "the saved run was not checked";
+      report.gaps.push_back({GapKind::not_tested, assess::overlapping_requests});
+    if (job_.has_only_saved_runs && !job_.saved_comparisons.empty())
+      report.gaps.push_back({GapKind::unchecked_saved_run, "the saved run was not checked"});
     return;
   }
-  report.runs += runs_;
-  if (is_only_check_) replace_missing_check(report);
-  report_gaps(report);
-  if (failure_)
-    report.failures[overlapping_requests] = {FindingKind::risk, std::string(not_serializable_risk)};
+  report.runs += result_.runs;
+  const assess::ComparisonScope scope{is_only_check_, has_load_with_steps(job_.options.base),
+                                      accepted_data_of(job_)};
+  std::ranges::move(assess::comparison_gaps(result_, scope), std::back_inserter(report.gaps));
+  if (assess::has_result(result_)) report.tested.emplace_back(assess::overlapping_requests);
+  report.was_cut_short |= result_.was_cut_short && !failure_;
+  if (failure_) {
+    report.failures[assess::overlapping_requests] = {FindingKind::risk,
+                                                     std::string(not_serializable_risk)};
+    if (result_.was_cut_short && !result_.experiment)
+      report.warnings.emplace_back("there was no time to find the cause, so raise --budget");
+  }
+  report_saved_comparisons(report);
+}
+
+void SerialTest::report_saved_comparisons(reports::TestReport& report) const {
   using Result = reports::SavedFindingResult::Result;
   const auto finding =
       std::ranges::find(report.findings, not_serializable_risk, &reports::TestFinding::id);

@@ -8,6 +8,7 @@
 #include "cli/assess/test_job.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/directed/serial_oracle.hpp"
+#include "harness/worker_pool.hpp"
 #include "reports/assess/test_report.hpp"
 
 namespace lockstep {
@@ -15,15 +16,13 @@ namespace lockstep {
 /// "stats.hits" for "not-serializable:stats.hits"; empty for any other identifier.
 std::string accepted_data_in(const std::string& id);
 
-/// Whether the load has succeeded, but the run had neither an invariant nor a lock to check.
-bool lacks_only_a_check(const Outcome& run);
-
 class SerialTest {
  public:
   SerialTest(const TestJob& job, const assess::Findings& findings);
 
   /// Does nothing unless the comparison was asked for, or the test has no other check.
-  void run(const assess::LockType& type, const std::function<void()>& on_start);
+  void run(const assess::LockType& type, WorkerPool& pool, const std::function<void()>& on_start);
+  bool was_only_check() const { return has_run_ && is_only_check_; }
   /// The interleaving that matches no serial order, with its trace and its experiment.
   const std::optional<Outcome>& failure() const { return failure_; }
   /// Those of the failure. They are known even if there was no time for its experiment.
@@ -33,17 +32,14 @@ class SerialTest {
 
  private:
   bool is_due() const;
-  void replace_missing_check(reports::TestReport& report) const;
-  void report_gaps(reports::TestReport& report) const;
+  void report_saved_comparisons(reports::TestReport& report) const;
 
   const TestJob& job_;
   const assess::Findings& findings_;
-  bool is_only_check_ = false;
+  const bool is_only_check_;
   bool has_run_ = false;
-  bool was_cut_short_ = false;
   directed::OracleResult result_;
   std::optional<Outcome> failure_;
-  std::uint64_t runs_ = 0;
 };
 
 }  // namespace lockstep

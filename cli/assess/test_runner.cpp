@@ -82,7 +82,9 @@ class TestRun {
     }
     SerialTest serial(job_, findings);
     if (std::optional<Explained> found = compare(serial)) explained.push_back(std::move(*found));
-    FinishedTest finished{coverage_report(*plan_, findings, job_, end), {}};
+    end.relies_on_comparison = serial.was_only_check();
+    const assess::SearchScope scope = scope_of(job_, *plan_, end);
+    FinishedTest finished{coverage_report(*plan_, findings, job_, scope), {}};
     reports::TestReport& report = finished.report;
     std::vector<reports::TestFinding> all;
     all.reserve(explained.size());
@@ -93,7 +95,7 @@ class TestRun {
       finished.conditions.push_back(i < list.size() ? list[i].trial.conditions
                                                     : std::vector<assess::Condition>());
     }
-    report_saved_runs(job_, plan_->results(), report);
+    report_saved_runs(job_, plan_->results(), assess::could_show_fix(findings, scope), report);
     serial.complete(report);
     for (const auto& [fault, symptom] : findings.failures) {
       report.failures[fault] = {symptom.kind, symptom.id};
@@ -148,7 +150,8 @@ class TestRun {
       return has_used(search_percent) || (!job_.budget && Clock::now() >= end);
     });
     std::optional<TestProgress::Phase> phase;
-    serial.run(plan_->type(), [&] { phase.emplace(progress_, "comparing with serial orders"); });
+    serial.run(plan_->type(), pool_,
+               [&] { phase.emplace(progress_, "comparing with serial orders"); });
     const std::optional<Outcome>& run = serial.failure();
     if (!run) return std::nullopt;
     const std::string id(not_serializable_risk);
@@ -290,14 +293,14 @@ class TestRun {
   std::mutex early_mutex_;  // for the next two, during the search
   std::unique_ptr<Investigation> early_;
   std::set<std::string> doubted_;  // the bugs whose invariant may be wrong
-  assess::WorkerPool pool_;
+  WorkerPool pool_;
 };
 
 }  // namespace
 
-ExitCode exit_code_of(reports::TestStatus status) {
-  if (status == reports::TestStatus::pass) return ExitCode::met;
-  return status == reports::TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
+ExitCode exit_code_of(TestStatus status) {
+  if (status == TestStatus::pass) return ExitCode::met;
+  return status == TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
 }
 
 FinishedTest run_test(const TestJob& job, Terminal& terminal) {

@@ -19,7 +19,7 @@ struct FinishedTest {
   assess::Findings search{};                                 // before shrinking
 };
 
-ExitCode exit_code_of(reports::TestStatus status);
+ExitCode exit_code_of(TestStatus status);
 
 FinishedTest run_test(const TestJob& job, Terminal& terminal);
 

@@ -289,7 +289,7 @@ class CiSession {
       if (one.file.empty()) one.file = request_.file;
       Extent extent{finished.report.runs};
       if (&one == &suite.cases.back()) {
-        extent.not_tested = finished.report.not_tested;
+        extent.not_tested = untested_parts_of(finished.report);
         extent.warnings = finished.report.warnings;
       }
       cases_.push_back(std::move(one));

@@ -93,10 +93,10 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
           ? is_unplanned
           : is_open || test.search.was_stopped || !test.search.divergence.empty();
   if (worst.cell.result <= LibraryResult::excludes && is_incomplete) {
-    const reports::TestReport& report = test.report;
+    const Gap gap = main_gap_of(test.report);
     worst.cell.result = LibraryResult::undecided;
-    worst.cell.sentence = report.unknown.empty() ? "no run with this fault could be checked"
-                                                 : report.unknown + ". " + report.remedy;
+    worst.cell.sentence = gap.forbids_pass() ? gap.text + ". " + gap.remedy
+                                             : "no run with this fault could be checked";
   }
   worst.cell.fault = column.code;
   worst.cell.seed = test.report.seed;
@@ -142,7 +142,8 @@ reports::TestReport without_bugs_of_servers(reports::TestReport report) {
   const auto is_of_server = [](const reports::TestFinding& one) {
     return is_bug_of_server(one.id);
   };
-  if (std::erase_if(report.findings, is_of_server) > 0) report.unknown = "the server itself failed";
+  if (std::erase_if(report.findings, is_of_server) > 0)
+    report.gaps.push_back({GapKind::failed_server, "the server itself failed"});
   return report;
 }
 

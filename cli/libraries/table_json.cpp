@@ -48,7 +48,7 @@ void write_summary(const LibraryRow& row, JsonWriter& json) {
 template <class Enum>
 Enum value_named(const std::string& name, Enum last) {
   for (int value = 0; value <= static_cast<int>(last); ++value) {
-    if (reports::name_of(static_cast<Enum>(value)) == name) return static_cast<Enum>(value);
+    if (name_of(static_cast<Enum>(value)) == name) return static_cast<Enum>(value);
   }
   throw std::invalid_argument(name);
 }
@@ -82,8 +82,7 @@ LibraryRow read_row(const nlohmann::json& json) {
   for (const nlohmann::json& risk : json.at("risks"))
     row.risks.push_back({risk.at("name"), risk.at("safe_size"), risk.at("remedy")});
   for (const nlohmann::json& test : json.at("tests")) {
-    row.tests.push_back({test.at("failover"),
-                         value_named(test.at("status"), reports::TestStatus::unknown),
+    row.tests.push_back({test.at("failover"), value_named(test.at("status"), TestStatus::unknown),
                          test.at("summary"), test.at("page")});
   }
   for (const nlohmann::json& cell : json.at("cells")) row.cells.push_back(read_cell(cell));

@@ -45,7 +45,7 @@ void print_rows(const LibraryTable& table, Terminal& terminal) {
       store = store_of(*row);
     }
     std::string status = fmt::format("  {:<{}}", status_label_of(*row), status_width);
-    if (status_of(*row) == reports::TestStatus::bug) status = terminal.paint(status, "1;31");
+    if (status_of(*row) == TestStatus::bug) status = terminal.paint(status, "1;31");
     const std::string report = report_of(*row).empty() ? "" : "; see " + report_of(*row);
     print_wrapped(fmt::format("{} {:<{}}", status, reports::printable(row->name), width),
                   status_width + 3 + width, advice_for(table, *row) + report, terminal);

@@ -95,16 +95,16 @@ std::string command_of(const LibrariesRequest& request) {
 
 ExitCode code_of(const LibraryTable& table) {
   if (table.interrupted) return ExitCode::interrupted;
-  std::optional<reports::TestStatus> worst;
+  std::optional<TestStatus> worst;
   for (const LibraryRow& row : table.rows) {
-    const reports::TestStatus status = status_of(row);
-    if (status < reports::TestStatus::pass) return exit_code_of(status);
+    const TestStatus status = status_of(row);
+    if (status < TestStatus::pass) return exit_code_of(status);
     // A library to which no selected fault applies has nothing to decide.
     const auto is_absent = [](const LibraryCell& cell) { return cell.runs == 0; };
     if (!row.missing.empty() || !std::ranges::all_of(row.cells, is_absent))
       worst = std::max(worst.value_or(status), status);
   }
-  return exit_code_of(worst.value_or(reports::TestStatus::unknown));
+  return exit_code_of(worst.value_or(TestStatus::unknown));
 }
 
 Checked<void> save_table(const LibraryTable& table, std::vector<OutputFile> files,

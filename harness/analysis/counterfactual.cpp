@@ -13,6 +13,8 @@
 #include "core/program_settings.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/contained.hpp"
+#include "harness/directed/fresh_runs.hpp"
+#include "harness/directed/remembered_runs.hpp"
 #include "harness/directed/window_search.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
@@ -53,10 +55,10 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports
 class FaultReduction {
  public:
   FaultReduction(const Outcome& outcome, const reports::Failure& failure,
-                 const std::function<Outcome(const Scenario&)>& run)
+                 directed::Experiments& runs)
       : outcome_(outcome),
         failure_(failure),
-        run_(run),
+        runs_(runs),
         most_runs_(reports::uses_real_programs(outcome.scenario) ? most_runs_of_programs
                                                                  : most_runs_of_models) {
     for (const FaultSpan& span : outcome.record.faults) {
@@ -99,7 +101,7 @@ class FaultReduction {
     if (kept_.size() == outcome_.scenario.faults.size()) return false;
     Scenario scenario = outcome_.scenario;
     scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(fault));
-    return reports::recurs_as_early_in(failure_, run_(scenario));
+    return reports::recurs_as_early_in(failure_, runs_.run_one(scenario));
   }
 
   FaultSet all_but(std::size_t fault) const {
@@ -114,7 +116,7 @@ class FaultReduction {
     scenario.faults.clear();
     for (const std::size_t fault : faults)
       scenario.faults.push_back(outcome_.scenario.faults[fault]);
-    return results_[faults] = compare_runs(outcome_, failure_, run_(scenario));
+    return results_[faults] = compare_runs(outcome_, failure_, runs_.run_one(scenario));
   }
 
   void record(std::size_t fault, Counterfactual result) {
@@ -148,7 +150,7 @@ class FaultReduction {
 
   const Outcome& outcome_;
   const reports::Failure& failure_;
-  const std::function<Outcome(const Scenario&)>& run_;
+  directed::Experiments& runs_;
   std::size_t most_runs_;
   FaultSet kept_;
   FaultSet concurrent_;
@@ -245,17 +247,19 @@ std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Di
 }  // namespace
 
 void find_needed_faults(Outcome& outcome) {
-  find_needed_faults(outcome, [](const Scenario& scenario) {
+  directed::FreshRuns fresh([](const Scenario& scenario) {
     // The failing run has shown that real programs are deterministic, so these run only once.
     return reports::uses_real_programs(scenario) ? run(scenario) : watched_run(scenario);
   });
+  directed::RememberedRuns runs(fresh);
+  find_needed_faults(outcome, runs);
 }
 
-void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run) {
+void find_needed_faults(Outcome& outcome, directed::Experiments& runs) {
   outcome.counterfactuals.clear();
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
-  if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, run).reduce();
-  directed::test_cause(outcome, run);
+  if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, runs).reduce();
+  directed::test_cause(outcome, runs);
 }
 
 void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/outcome.hpp"
+#include "harness/directed/experiments.hpp"
 
 namespace lockstep {
 
@@ -25,7 +26,7 @@ using CommandWithLock = std::function<std::string(const std::string& lock)>;
 /// It then tests the cause of a broken invariant.
 void find_needed_faults(Outcome& outcome);
 /// The same, for a caller that has some of those runs already.
-void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run);
+void find_needed_faults(Outcome& outcome, directed::Experiments& runs);
 
 /// Runs the known fix, or else fencing if the diagnosis recommends it, and adds the result. Its
 /// Counterfactual::change is the command that runs the fix, or is empty. `again` may be null.

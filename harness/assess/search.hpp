@@ -6,8 +6,8 @@
 
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/status/findings.hpp"
-#include "harness/assess/worker_pool.hpp"
 #include "harness/contained.hpp"
+#include "harness/worker_pool.hpp"
 
 namespace lockstep::assess {
 

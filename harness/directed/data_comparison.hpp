@@ -31,11 +31,12 @@ class DataComparison {
   bool is_between(const std::vector<Data>& others, const Data& actual) const;
   /// Whether it compares any change of a store or call to a stub in this data.
   bool has_stored_changes(const Data& data) const;
+  /// Whether this object or field is accepted, or varies between serial runs.
+  bool ignores(const std::string& name) const;
   /// Objects, and fields as `object.field`.
   const std::set<std::string>& ignored() const { return ignored_; }
 
  private:
-  bool ignores(const std::string& name) const;
   std::map<std::string, ItemCounts> surplus_of(const Data& actual, const Data& expected) const;
 
   std::vector<std::string> accepted_;

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "core/cancellation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
 #include "harness/directed/interleavings.hpp"
@@ -20,20 +21,20 @@ constexpr Duration time_for_rival = 1s;
 
 class LoadShrinker {
  public:
-  LoadShrinker(const Outcome& busy, const ShrinkingOptions& options, const Runner& run)
+  LoadShrinker(const Outcome& busy, const ShrinkingOptions& options, Experiments& runs)
       : busy_(busy),
         options_(options),
-        run_(run),
+        runs_(runs),
         faults_(busy.scenario.faults),
         check_(same_invariant_as(busy)),
         setup_(directed_setup(busy)),
-        serial_(serial_order_of(busy, run, options.longest_stop)) {}
+        serial_(serial_order_of(busy, runs, options.longest_stop)) {}
 
   std::optional<Scenario> shrink() const {
     const bool are_at_points =
         !faults_.empty() &&
         std::ranges::all_of(faults_, [](const Fault& one) { return is_point(one.when.step); });
-    const bool is_pause = are_at_points && faults_.front().kind == "gc-pause";
+    const bool is_pause = are_at_points && faults_.front().kind == FaultKindId::gc_pause;
     const bool is_short_pause =
         is_pause && faults_.size() == 1 && faults_.front().lasts <= options_.longest_stop;
     std::optional<Scenario> found;
@@ -43,8 +44,9 @@ class LoadShrinker {
       if (unit_log_of(busy_).requests.empty()) return found;
       found = interruption();
     }
-    const bool ends_unit = are_at_points && faults_.back().targets.front() == "self" &&
-                           (faults_.back().kind == "crash" || faults_.back().kind == "sigterm");
+    const bool ends_unit =
+        are_at_points && faults_.back().targets.front() == "self" &&
+        (faults_.back().kind == FaultKindId::crash || faults_.back().kind == FaultKindId::sigterm);
     const bool may_lose_lock = are_at_points && !is_short_pause && !ends_unit;
     if (!found && may_lose_lock) found = race(true);
     if (!found && !options_.needs_faults) found = serial_failure();
@@ -55,7 +57,9 @@ class LoadShrinker {
   }
 
  private:
-  bool fails(const Scenario& scenario) const { return check_(run_(scenario)) == Status::violated; }
+  bool fails(const Scenario& scenario) const {
+    return check_(runs_.run_one(scenario)) == Status::violated;
+  }
 
   /// Workers run freely here, so that their recovery is not disturbed.
   Scenario with_requests(const std::vector<OrderedUnit>& requests) const {
@@ -84,7 +88,7 @@ class LoadShrinker {
       if (i > 0 && fault.when == faults[i - 1].when) {
         fault.when = scenario.faults.back().when;
       } else {
-        const Outcome before = run_(scenario);
+        const Outcome before = runs_.run_one(scenario);
         if (i > 0 && check_(before) == Status::violated) return scenario;
         if (check_(before) != Status::holds || before.record.faults.size() != i)
           return std::nullopt;
@@ -136,14 +140,15 @@ class LoadShrinker {
     };
     std::size_t failing = serial_.units.size();
     if (!serial_.loops.empty() || !fails(first(failing)) ||
-        has_own_concurrency(run_(first(failing))))
+        has_own_concurrency(runs_.run_one(first(failing))))
       return std::nullopt;
     for (std::size_t passing = 0; passing + 1 < failing;) {
       const std::size_t middle = (passing + failing) / 2;
       (fails(first(middle)) ? failing : passing) = middle;
     }
-    return check_(run_(first(failing - 1))) == Status::holds ? std::optional(first(failing))
-                                                             : std::nullopt;
+    return check_(runs_.run_one(first(failing - 1))) == Status::holds
+               ? std::optional(first(failing))
+               : std::nullopt;
   }
 
   Scenario setup_with_faults_at_stop() const {
@@ -179,12 +184,12 @@ class LoadShrinker {
 
   std::optional<Scenario> race(bool has_faults, Duration rival_lead = {}) const {
     const Scenario setup = has_faults ? setup_with_faults_at_stop() : setup_;
-    std::vector<Interleaving> all =
-        interleavings_of(run_(with_order(setup_, serial_)), reports::damaged_objects(busy_));
+    std::vector<Interleaving> all = interleavings_of(runs_.run_one(with_order(setup_, serial_)),
+                                                     reports::damaged_objects(busy_));
     for (Interleaving& one : all) one.order.rival_lead = rival_lead;
     const auto is_elsewhere = [&](const Interleaving& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||
-             (!has_faults && faults_.back().kind != "gc-pause") ||
+             (!has_faults && faults_.back().kind != FaultKindId::gc_pause) ||
              one.order.stop.name != statement_at(faults_.back().when.step);
     };
     sort_stably_by(all, [&](const Interleaving& one) {
@@ -196,13 +201,13 @@ class LoadShrinker {
     bool has_threads = true;
     const auto shows_race = [&](const Order& order) {
       return fails(with_order(setup, order)) &&
-             passes_controls(with_order(setup, order), check_, run_);
+             passes_controls(with_order(setup, order), check_, runs_);
     };
     for (const Interleaving& one : all | std::views::take(has_faults ? most_interleavings_with_fault
                                                                      : most_tried_interleavings)) {
       if (CancellationScope::is_cancelled()) break;
       if (one.promise == Interleaving::Promise::one_replica) {
-        has_threads = has_threads && could_rival_start(run_(with_order(setup, one.order)));
+        has_threads = has_threads && could_rival_start(runs_.run_one(with_order(setup, one.order)));
         if (!has_threads) continue;
       }
       if (!fails(with_order(setup, one.order))) continue;
@@ -218,7 +223,7 @@ class LoadShrinker {
 
   const Outcome& busy_;
   const ShrinkingOptions& options_;
-  const Runner& run_;
+  Experiments& runs_;
   const std::vector<Fault>& faults_;
   const DamageCheck check_;
   const Scenario setup_;
@@ -246,10 +251,10 @@ Order without_needless_units(Order order, const std::function<bool(const Order&)
 }
 
 std::optional<Scenario> shrink_load(const Outcome& busy, const ShrinkingOptions& options,
-                                    const Runner& run) {
+                                    Experiments& runs) {
   if (!busy.record.events || !busy.record.cluster.groups.empty() || is_directed(busy.scenario))
     return std::nullopt;
-  return LoadShrinker(busy, options, run).shrink();
+  return LoadShrinker(busy, options, runs).shrink();
 }
 
 }  // namespace lockstep::directed

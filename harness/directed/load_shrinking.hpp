@@ -1,6 +1,7 @@
 #pragma once
 // Searches for a directed run of a few units that breaks the same invariant as a busy run.
 
+#include <functional>
 #include <optional>
 
 #include "harness/directed/window_search.hpp"
@@ -15,7 +16,7 @@ struct ShrinkingOptions {
 
 /// The result fails, and its controls pass.
 std::optional<Scenario> shrink_load(const Outcome& busy, const ShrinkingOptions& options,
-                                    const Runner& run);
+                                    Experiments& runs);
 
 /// Removes units before the stopped one, as long as the order `fails`.
 Order without_needless_units(Order order, const std::function<bool(const Order&)>& fails);

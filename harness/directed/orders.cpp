@@ -93,10 +93,11 @@ Scenario fault_free(Scenario scenario) {
   return scenario;
 }
 
-Order serial_order_of(const Outcome& busy, const Runner& run, Duration longest_stop) {
+Order serial_order_of(const Outcome& busy, Experiments& runs, Duration longest_stop) {
   const bool needs_visits =
       busy.record.events->visits.empty() && !worker_groups_in(*busy.record.events).empty();
-  const auto loops = loops_in(needs_visits ? run(fault_free(busy.scenario)).record : busy.record);
+  const auto loops =
+      loops_in(needs_visits ? runs.run_one(fault_free(busy.scenario)).record : busy.record);
   Order order{.longest_stop = longest_stop};
   std::ranges::copy(std::views::values(loops), std::back_inserter(order.loops));
   const std::vector<OrderedUnit>& requests = unit_log_of(busy).requests;

@@ -1,18 +1,15 @@
 #pragma once
 // Derives directed runs from a busy run, and from each other.
 
-#include <functional>
 #include <string>
 #include <vector>
 
 #include "core/events.hpp"
 #include "core/outcome.hpp"
 #include "core/unit_log.hpp"
+#include "harness/directed/experiments.hpp"
 
 namespace lockstep::directed {
-
-/// It should remember its outcomes, because experiments share their control runs.
-using Runner = std::function<Outcome(const Scenario&)>;
 
 /// Empty if the run did not start.
 const UnitLog& unit_log_of(const Outcome& outcome);
@@ -24,7 +21,7 @@ Scenario fault_free(Scenario scenario);
 
 /// The first requests of the run, one after the other. After each, every group of workers has a
 /// job.
-Order serial_order_of(const Outcome& busy, const Runner& run, Duration longest_stop);
+Order serial_order_of(const Outcome& busy, Experiments& runs, Duration longest_stop);
 /// The rivals run after the stopped unit.
 Order without_stop(Order order);
 /// The rivals run before it.

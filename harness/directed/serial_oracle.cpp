@@ -1,10 +1,13 @@
 #include "harness/directed/serial_oracle.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "core/cancellation.hpp"
 #include "harness/directed/interleavings.hpp"
 #include "harness/directed/load_shrinking.hpp"
+#include "harness/directed/remembered_runs.hpp"
+#include "harness/directed/unread_stores.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -12,12 +15,13 @@ namespace {
 /// Beyond this many, only the interleavings that a pass needs are compared.
 constexpr std::size_t usual_interleavings = 40;
 constexpr std::size_t id_offset = 1000;
+constexpr std::size_t most_remembered_runs = 200;
 
 /// Two units that share data need every stop. The serial run cannot rule one out, because a rival
 /// that comes earlier may take another branch, and use other data.
-bool is_needed_for_pass(const Interleaving& one) {
-  return one.promise != Interleaving::Promise::three_units &&
-         one.promise != Interleaving::Promise::unrelated_units;
+bool is_due(const Interleaving& one, std::size_t number) {
+  return number <= usual_interleavings || (one.promise != Interleaving::Promise::three_units &&
+                                           one.promise != Interleaving::Promise::unrelated_units);
 }
 
 /// All orders of the stopped unit and its rivals, without the requests that were `refused`.
@@ -48,13 +52,17 @@ Data without_responses(Data data, const std::set<std::size_t>& requests) {
 
 class SerialOracle {
  public:
-  SerialOracle(const OracleOptions& options, const Runner& run)
-      : options_(options), run_(run), comparison_(options.accepted) {}
+  SerialOracle(const OracleOptions& options, Experiments& runs)
+      : options_(options), runs_(runs, most_remembered_runs), comparison_(options.accepted) {}
 
   OracleResult test(const Outcome& busy) && {
     for (const Scenario& saved : options_.saved) result_.saved.push_back(test_saved(saved));
     if (!options_.has_only_saved && !result_.failure) test_all(busy);
+    result_.runs = runs_.used_runs();
+    result_.was_cut_short = CancellationScope::is_cancelled();
     result_.ignored = comparison_.ignored();
+    std::erase_if(result_.unread_stores,
+                  [this](const std::string& store) { return comparison_.ignores(store); });
     if (result_.failure) {
       result_.obstacle.clear();
     } else if (result_.obstacle.empty() && result_.compared == 0) {
@@ -99,7 +107,7 @@ class SerialOracle {
     const Data data = without_responses(log.data, refused);
     std::vector<Data> controls;
     for (const Order& serial : orders) {
-      const Outcome control = run_(with_order(outcome.scenario, serial));
+      const Outcome control = runs_.run_one(with_order(outcome.scenario, serial));
       if (!is_usable(control)) return {};
       controls.push_back(without_responses(unit_log_of(control).data, refused));
       Differences found = comparison_.differences(controls.back(), data);
@@ -111,8 +119,8 @@ class SerialOracle {
   }
 
   void learn_noise(const Scenario& one, const Scenario& other, bool with_counts) {
-    const Outcome first = run_(one);
-    const Outcome second = run_(other);
+    const Outcome first = runs_.run_one(one);
+    const Outcome second = runs_.run_one(other);
     const bool took_same_path =
         std::ranges::equal(first.record.application.requests, second.record.application.requests,
                            {}, &LoadRequest::result, &LoadRequest::result);
@@ -145,11 +153,12 @@ class SerialOracle {
   /// A random choice of the program can repeat by chance, so another seed must differ too. The
   /// delay alone must not.
   Status compare(const Scenario& scenario) {
-    const Outcome outcome = run_(scenario);
+    const Outcome outcome = runs_.run_one(scenario);
+    result_.unread_stores.merge(unread_stores_of(outcome));
     Status status = check(outcome);
     if (status == Status::violated) {
-      const Outcome again = run_(with_other_timing(scenario));
-      if (check(run_(with_equal_delay(outcome))) != Status::holds) {
+      const Outcome again = runs_.run_one(with_other_timing(scenario));
+      if (check(runs_.run_one(with_equal_delay(outcome))) != Status::holds) {
         status = Status::unknown;
       } else if (!is_usable(again) || differences_of(again).empty()) {
         status = Status::unknown;
@@ -166,9 +175,9 @@ class SerialOracle {
 
   void explain(const Scenario& scenario) {
     const Order smaller = without_needless_units(order_in(scenario), [&](const Order& order) {
-      return check(run_(with_order(scenario, order))) == Status::violated;
+      return check(runs_.run_one(with_order(scenario, order))) == Status::violated;
     });
-    const Outcome failed = run_(with_order(scenario, smaller));
+    const Outcome failed = runs_.run_one(with_order(scenario, smaller));
     const Differences differences = differences_of(failed);
     if (differences.empty()) return;
     // Another race of the same units must not widen the window.
@@ -180,15 +189,15 @@ class SerialOracle {
                  ? status
                  : Status::holds;
     };
-    result_.failure = failed.scenario;
+    result_.failure = failed;
     result_.differences = differences;
-    result_.experiment = find_window(failed, has_same_difference, run_);
+    result_.experiment = find_window(failed, has_same_difference, runs_);
     if (result_.experiment) result_.experiment->differences = differences;
   }
 
   Status test_saved(const Scenario& saved) {
     Order order = order_in(saved);
-    const Outcome serial = run_(with_order(saved, without_stop(order)));
+    const Outcome serial = runs_.run_one(with_order(saved, without_stop(order)));
     if (order.rivals == 0 || !unit_log_of(serial).is_complete) return Status::unknown;
     std::vector<UnitStatement> stops =
         statements_of(*serial.record.events, unit_log_of(serial).units[order.stopped].visits);
@@ -208,40 +217,62 @@ class SerialOracle {
   void test_all(const Outcome& busy) {
     const Scenario setup = directed_setup(busy);
     const Outcome serial =
-        run_(with_order(setup, serial_order_of(busy, run_, options_.longest_stop)));
+        runs_.run_one(with_order(setup, serial_order_of(busy, runs_, options_.longest_stop)));
     if (!is_usable(serial)) return;
     if (has_overlapping_requests(serial)) {
       result_.obstacle = "a command sends several requests at once, so it has no serial order";
       return;
     }
-    bool has_threads = true;
-    for (std::size_t count = 0; const Interleaving& one : interleavings_of(serial)) {
-      if (result_.failure) break;
-      if (one.promise == Interleaving::Promise::one_replica && !CancellationScope::is_cancelled()) {
-        has_threads = has_threads && could_rival_start(run_(with_order(setup, one.order)));
-        if (!has_threads) continue;
-      }
-      const bool is_due = ++count <= usual_interleavings || is_needed_for_pass(one);
-      if (!is_due || CancellationScope::is_cancelled()) {
-        ++result_.skipped;
-      } else if (compare(with_order(setup, one.order)) == Status::violated) {
-        explain(with_order(setup, one.order));
+    const std::vector<Interleaving> all = interleavings_of(serial);
+    for (std::span rest(all); !rest.empty() && !result_.failure;) {
+      const auto batch = rest.first(std::min(rest.size(), runs_.batch_size()));
+      rest = rest.subspan(batch.size());
+      if (batch.size() > 1) prefetch(batch, setup);
+      for (const Interleaving& one : batch) {
+        if (!result_.failure) test_one(one, setup);
       }
     }
   }
 
+  /// Most interleavings need only their own run, and the serial order in which they began.
+  void prefetch(std::span<const Interleaving> batch, const Scenario& setup) {
+    std::vector<Scenario> scenarios;
+    for (std::size_t number = tried_; const Interleaving& one : batch) {
+      if (one.promise == Interleaving::Promise::one_replica && !has_threads_) continue;
+      if (!is_due(one, ++number)) continue;
+      scenarios.push_back(with_order(setup, one.order));
+      scenarios.push_back(with_order(setup, without_stop(one.order)));
+    }
+    runs_.prefetch(scenarios);
+  }
+
+  void test_one(const Interleaving& one, const Scenario& setup) {
+    const Scenario scenario = with_order(setup, one.order);
+    if (one.promise == Interleaving::Promise::one_replica && !CancellationScope::is_cancelled()) {
+      has_threads_ = has_threads_ && could_rival_start(runs_.run_one(scenario));
+      if (!has_threads_) return;
+    }
+    if (!is_due(one, ++tried_) || CancellationScope::is_cancelled()) {
+      ++result_.skipped;
+    } else if (compare(scenario) == Status::violated) {
+      explain(scenario);
+    }
+  }
+
   const OracleOptions& options_;
-  const Runner& run_;
+  RememberedRuns runs_;
   DataComparison comparison_;
   OracleResult result_;
   Data compared_data_;
+  std::size_t tried_ = 0;    // interleavings
+  bool has_threads_ = true;  // A replica serves a rival while another request is stopped.
 };
 
 }  // namespace
 
 OracleResult compare_with_serial_orders(const Outcome& busy, const OracleOptions& options,
-                                        const Runner& run) {
-  return SerialOracle(options, run).test(busy);
+                                        Experiments& runs) {
+  return SerialOracle(options, runs).test(busy);
 }
 
 }  // namespace lockstep::directed

@@ -18,11 +18,14 @@ struct OracleOptions {
 };
 
 struct OracleResult {
+  std::uint64_t runs = 0;  // It does not depend on the size of the batches.
+  bool was_cut_short = false;
   std::uint64_t compared = 0;
   std::uint64_t skipped = 0;
   std::string obstacle{};  // why the comparisons could not have failed
   std::set<std::string> ignored{};
-  std::optional<Scenario> failure{};
+  std::set<std::string> unread_stores{};  // that were written, and are not accepted
+  std::optional<Outcome> failure{};
   std::optional<Experiment> experiment{};  // of the failure
   std::vector<DataDifference> differences{};
   std::vector<Status> saved{};
@@ -30,6 +33,6 @@ struct OracleResult {
 
 /// The requests come from a run without faults.
 OracleResult compare_with_serial_orders(const Outcome& busy, const OracleOptions& options,
-                                        const Runner& run);
+                                        Experiments& runs);
 
 }  // namespace lockstep::directed

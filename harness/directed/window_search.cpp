@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cancellation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/row_stores.hpp"
@@ -50,13 +51,13 @@ bool has_blocked_rival(const Outcome& outcome, const Order& order) {
 }
 
 std::optional<Experiment> race_window(const Outcome& failed, const DamageCheck& check,
-                                      const Runner& run) {
+                                      Experiments& runs) {
   const Scenario& scenario = failed.scenario;
   Order order = order_in(scenario);
-  if (order.rivals == 0 || !unit_log_of(failed).stop || !passes_controls(scenario, check, run))
+  if (order.rivals == 0 || !unit_log_of(failed).stop || !passes_controls(scenario, check, runs))
     return std::nullopt;
   Experiment experiment{Experiment::Kind::race,
-                        run(fault_free(with_order(scenario, without_stop(order))))};
+                        runs.run_one(fault_free(with_order(scenario, without_stop(order))))};
   if (!unit_log_of(experiment.control).is_complete) return std::nullopt;
   experiment.visits = unit_log_of(experiment.control).units[order.stopped].visits;
   const std::vector<UnitStatement> statements =
@@ -80,7 +81,7 @@ std::optional<Experiment> race_window(const Outcome& failed, const DamageCheck& 
   }
   widen(experiment, shares_memory ? 0 : 1, [&](std::size_t position) {
     order.stop = statements[position];
-    const Outcome other = run(with_order(scenario, order));
+    const Outcome other = runs.run_one(with_order(scenario, order));
     if (check(other) != Status::violated) return false;
     experiment.was_rival_blocked |= has_blocked_rival(other, order);
     return true;
@@ -106,7 +107,7 @@ std::vector<std::size_t> visits_around(const Outcome& outcome, std::size_t visit
 }
 
 std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck& check,
-                                       const Runner& run) {
+                                       Experiments& runs) {
   const Scenario& scenario = failed.scenario;
   const Fault& fault = scenario.faults.front();
   // Under a busy load, a fault may only shift the timing of some race.
@@ -118,14 +119,14 @@ std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck&
   const bool is_one_moment = scenario.faults.back().when == fault.when;
   const bool hit_one_node =
       failed.record.faults.front().targets == failed.record.faults.back().targets;
-  const bool hits_call = fault.kind.ends_with("-error") || fault.kind == "connection-reset";
+  const bool hits_call = fails_a_call(fault.kind);
   if (!is_one_moment && (!hits_call || !hit_one_node || scenario.faults.size() > 2))
     return std::nullopt;
   // A pause begins when the program has prepared its call, and may have started its timeout.
-  const bool delays_call = scenario.faults.back().kind == "gc-pause";
+  const bool delays_call = scenario.faults.back().kind == FaultKindId::gc_pause;
   Experiment experiment{
       hits_call || delays_call ? Experiment::Kind::failed_call : Experiment::Kind::fault,
-      run(fault_free(scenario))};
+      runs.run_one(fault_free(scenario))};
   if (check(experiment.control) != Status::holds) return std::nullopt;
   const EventLog& log = *experiment.control.record.events;
   std::size_t visit = 0;
@@ -148,29 +149,29 @@ std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck&
     if (hits_call &&
         (!is_one_moment || !event || !hit || log.events[*event].server != log.events[*hit].server))
       return false;
-    return check(run(with_fault_at(scenario, trigger_at(log, experiment.visits[position])))) ==
-           Status::violated;
+    return check(runs.run_one(with_fault_at(
+               scenario, trigger_at(log, experiment.visits[position])))) == Status::violated;
   });
   return experiment;
 }
 
 std::optional<Experiment> serial_failure(const Outcome& failed, const DamageCheck& check,
-                                         const Runner& run) {
+                                         Experiments& runs) {
   Order order = order_in(failed.scenario);
   if (order.units.empty() || !order.loops.empty() || has_own_concurrency(failed))
     return std::nullopt;
   order.units.pop_back();
-  Experiment experiment{Experiment::Kind::serial, run(with_order(failed.scenario, order))};
+  Experiment experiment{Experiment::Kind::serial, runs.run_one(with_order(failed.scenario, order))};
   return check(experiment.control) == Status::holds ? std::optional(experiment) : std::nullopt;
 }
 
 std::vector<DataDifference> differences_from(const Outcome& control, const Outcome& failed,
-                                             const Runner& run) {
+                                             Experiments& runs) {
   const UnitLog& expected = unit_log_of(control);
   const UnitLog& actual = unit_log_of(failed);
   if (!expected.data_error.empty() || !actual.data_error.empty() || actual.requests.empty())
     return {};
-  const Outcome again = run(with_other_timing(control.scenario));
+  const Outcome again = runs.run_one(with_other_timing(control.scenario));
   if (!unit_log_of(again).data_error.empty()) return {};
   DataComparison comparison;
   comparison.ignore_differences(expected.data, unit_log_of(again).data, true);
@@ -199,35 +200,37 @@ DamageCheck same_invariant_as(const Outcome& failed) {
   };
 }
 
-bool passes_controls(const Scenario& scenario, const DamageCheck& check, const Runner& run) {
+bool passes_controls(const Scenario& scenario, const DamageCheck& check, Experiments& runs) {
   const Order order = order_in(scenario);
-  const auto passes = [&](const Scenario& control) { return check(run(control)) == Status::holds; };
+  const auto passes = [&](const Scenario& control) {
+    return check(runs.run_one(control)) == Status::holds;
+  };
   // The delay may do the damage by itself, for example through a timeout.
-  if (!passes(with_equal_delay(run(scenario)))) return false;
+  if (!passes(with_equal_delay(runs.run_one(scenario)))) return false;
   if (!scenario.faults.empty()) return passes(fault_free(scenario));
   return passes(with_order(scenario, without_stop(order))) &&
          passes(with_order(scenario, with_rivals_first(order)));
 }
 
 std::optional<Experiment> find_window(const Outcome& failed, const DamageCheck& check,
-                                      const Runner& run) {
+                                      Experiments& runs) {
   const auto search = order_in(failed.scenario).has_stop() ? race_window
                       : failed.record.faults.empty()       ? serial_failure
                                                            : fault_window;
-  std::optional<Experiment> experiment = search(failed, check, run);
+  std::optional<Experiment> experiment = search(failed, check, runs);
   if (CancellationScope::is_cancelled()) experiment.reset();
   return experiment;
 }
 
-void test_cause(Outcome& outcome, const Runner& run) {
+void test_cause(Outcome& outcome, Experiments& runs) {
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
   if (!failure || failure->property != "invariants" || !outcome.record.events ||
       !outcome.record.cluster.groups.empty())
     return;
-  std::optional<Experiment> experiment = find_window(outcome, same_invariant_as(outcome), run);
+  std::optional<Experiment> experiment = find_window(outcome, same_invariant_as(outcome), runs);
   if (!experiment) return;
   if (experiment->kind != Experiment::Kind::serial)
-    experiment->differences = differences_from(experiment->control, outcome, run);
+    experiment->differences = differences_from(experiment->control, outcome, runs);
   outcome.experiment = std::make_shared<const Experiment>(std::move(*experiment));
 }
 

@@ -1,6 +1,8 @@
 #pragma once
 // Runs the controls of a failing run, and moves its stop or its fault over the unit's statements.
+// The experiments share their controls, so the caller should pass RememberedRuns.
 
+#include <functional>
 #include <optional>
 
 #include "core/experiment.hpp"
@@ -16,13 +18,13 @@ DamageCheck same_invariant_as(const Outcome& failed);
 
 /// Whether the units of a scenario with a stop pass with its delay alone, and either without its
 /// faults or in both serial orders.
-bool passes_controls(const Scenario& scenario, const DamageCheck& check, const Runner& run);
+bool passes_controls(const Scenario& scenario, const DamageCheck& check, Experiments& runs);
 
 /// Returns nothing unless the controls pass. The experiment has no differences yet.
 std::optional<Experiment> find_window(const Outcome& failed, const DamageCheck& check,
-                                      const Runner& run);
+                                      Experiments& runs);
 
 /// Sets Outcome::experiment if an invariant failed, and further runs establish why.
-void test_cause(Outcome& outcome, const Runner& run);
+void test_cause(Outcome& outcome, Experiments& runs);
 
 }  // namespace lockstep::directed

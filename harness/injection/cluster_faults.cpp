@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/fault_kinds.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -280,7 +281,9 @@ std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts)
   std::vector<const ClusterRecipe*> recipes;
   for (const ClusterRecipe& recipe : all_recipes) {
     if (recipe.needs_observation && !facts.was_observed) continue;
-    if ((recipe.kind == "duplicate" || recipe.kind == "reorder") && !facts.uses_datagrams) continue;
+    if ((recipe.kind == FaultKindId::duplicate || recipe.kind == FaultKindId::reorder) &&
+        !facts.uses_datagrams)
+      continue;
     if (recipe.fits == nullptr || std::ranges::any_of(facts.groups, recipe.fits)) {
       recipes.push_back(&recipe);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "core/fault_kinds.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::aim {
@@ -16,7 +17,7 @@ void outlast_lease(Scenario& scenario) {
 void set_clock_back_during_hold(Scenario& scenario) {
   outlast_lease(scenario);
   for (Fault& fault : scenario.faults) {
-    if (fault.kind != "clock-jump" || fault.when.step.empty()) continue;
+    if (fault.kind != FaultKindId::clock_jump || fault.when.step.empty()) continue;
     fault.targets = {"self"};
     fault.amount = -std::abs(fault.amount);
   }
@@ -27,7 +28,7 @@ void drift_clocks_during_hold(Scenario& scenario) {
   scenario.workload_settings.put("work_min", lease_of(scenario));
   const std::vector<std::string> clients = node_names(scenario).clients;
   for (Fault& fault : scenario.faults) {
-    if (fault.kind != "clock-drift") continue;
+    if (fault.kind != FaultKindId::clock_drift) continue;
     const bool is_client = std::ranges::find(clients, fault.targets.front()) != clients.end();
     fault.amount = is_client ? -drift_allowed_ppb : drift_allowed_ppb;
   }

@@ -10,8 +10,6 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view runs_differ = "two runs of the same scenario differ";
-
 std::string told(const Trace& trace, const TraceEntry& entry) {
   const std::string& node = trace.nodes.at(entry.node);
   return fmt::format("{} {} \"{}\"", node, name_of(entry.kind), entry.text);
@@ -120,9 +118,10 @@ void check_same_run(Outcome& outcome, const Outcome& other, std::uint64_t event_
                                   "LOCKSTEP_SYSCALL_LOG to a directory, and compare its files"
                                 : suspected.cause;
   const std::string text = fmt::format(
-      "{}. {}. The first difference is {}", runs_differ, cause, where);
+      "two runs of the same scenario differ. {}. The first difference is {}", cause, where);
   if (suspected.is_in_program) {
     outcome.gave_up = text;
+    outcome.gave_up_because = GiveUpReason::not_repeatable;
   } else {
     outcome.diverged = text;
   }
@@ -130,7 +129,8 @@ void check_same_run(Outcome& outcome, const Outcome& other, std::uint64_t event_
 }
 
 std::string why_not_repeatable(const Outcome& outcome) {
-  return outcome.gave_up.starts_with(runs_differ) ? outcome.gave_up : outcome.diverged;
+  const bool is_in_program = outcome.gave_up_because == GiveUpReason::not_repeatable;
+  return is_in_program ? outcome.gave_up : outcome.diverged;
 }
 
 }  // namespace lockstep

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/checked_objects.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/sqlite_event.hpp"
@@ -53,8 +54,9 @@ std::set<std::string> unreadable_services_in(const EventLog& log, const Deployme
 /// Whether the node's requests must now wait, because of a partition or of one slow reply.
 bool cuts_off(const FaultSpan& span, const Scenario& scenario, const std::string& node,
               WorldTime now) {
-  if (span.kind == "partition") return span.to == never && span.targets.front() == node;
-  if (span.kind != "delay" || span.targets.size() != 2 || span.targets.back() != node) return false;
+  if (span.kind == FaultKindId::partition) return span.to == never && span.targets.front() == node;
+  if (span.kind != FaultKindId::delay || span.targets.size() != 2 || span.targets.back() != node)
+    return false;
   // A message is delayed by at least half of the amount.
   return span.fault < scenario.faults.size() &&
          now < span.from + Duration(scenario.faults[span.fault].amount) / 2;
@@ -196,7 +198,8 @@ void DeploymentCluster::start_own_nodes() {
   }
   parts_->load.start(world(), start_date().value_or(0s), traffic_pattern(),
                      has_flag(settings, ensure_rivals_setting));
-  if (std::ranges::count(host().scenario.faults, "membership", &Fault::kind) > 0) {
+  if (std::ranges::count(host().scenario.faults, name_of(FaultKindId::membership), &Fault::kind) >
+      0) {
     world().add(
         "operator", [this](Env& env) { return parts_->membership.run(env); },
         start_date().value_or(0s));

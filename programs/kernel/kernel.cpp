@@ -227,10 +227,10 @@ Reply Kernel::refuse(const Thread& thread, int error) {
   return failed(error);
 }
 
-void Kernel::give_up(const Thread& thread, const std::string& what) {
+void Kernel::give_up(const Thread& thread, const std::string& what, bool is_spinning) {
   failure_ = env_.name() + ": " + name_of(thread.tid) + " (process " +
              std::to_string(thread.process->node_pid) + ") " + what;
-  run_.give_up(failure_);
+  run_.give_up(failure_, is_spinning);
   finished_ = true;
   ended_.notify();
 }

@@ -114,7 +114,7 @@ class Kernel final : private sim::KernelHooks {
   /// The reply to a call that Linux could execute, but Lockstep does not.
   Reply refuse(const Thread& thread, int error);
   /// Ends the run as UNKNOWN. `what` describes the thread's unsupported call or exceeded limit.
-  void give_up(const Thread& thread, const std::string& what);
+  void give_up(const Thread& thread, const std::string& what, bool is_spinning = false);
 
  private:
   sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;

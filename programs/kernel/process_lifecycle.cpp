@@ -268,7 +268,7 @@ bool Kernel::gives_up_on_stall(std::vector<StallDetector>& detectors) {
     if (thread.in_syscall || thread.exited || waits_for_child) continue;
     const std::string why = detectors[each].explain(run_.limits.spinning_seconds);
     if (why.empty()) continue;
-    give_up(thread, why);
+    give_up(thread, why, detectors[each].is_spinning());
     return true;
   }
   return false;

@@ -6,7 +6,6 @@
 #include <fstream>
 #include <sstream>
 
-#include "core/spinning.hpp"
 #include "programs/kernel/symbols.hpp"
 #include "programs/sandbox/traced_thread.hpp"
 
@@ -47,12 +46,13 @@ std::string StallDetector::explain(int spinning_seconds) {
   fields >> user >> system;
   if (first_ticks_ < 0) first_ticks_ = user + system;
   const long seconds = (user + system - first_ticks_) / ::sysconf(_SC_CLK_TCK);
-  if (seconds >= spinning_seconds) {
+  is_spinning_ = seconds >= spinning_seconds;
+  if (is_spinning_) {
     const std::unique_ptr<TracedThread> sample = TracedThread::stop(tid_);
     return "computes for " + std::to_string(spinning_seconds) + " s without a syscall" +
            (sample ? ", in " + describe_address(tid_, sample->registers().instruction_pointer())
                    : "") +
-           ": " + may_wait_for_thread;
+           ": it may be waiting for another thread to change memory";
   }
   if (state == "T") return "was stopped by a signal from outside the simulation";
   sleeping_ = state == "S" ? sleeping_ + 1 : 0;

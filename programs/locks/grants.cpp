@@ -7,6 +7,7 @@
 #include <cassert>
 
 #include "core/cut.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
@@ -118,7 +119,7 @@ class HoldFinisher {
   /// The first fault that may have ended the connection without the client's knowledge.
   WorldTime disconnection_of(const Event& acquire) const {
     const auto fault = std::ranges::find_if(record_.faults, [&](const FaultSpan& one) {
-      return (one.kind == "connection-reset" || one.kind == "partition") &&
+      return (one.kind == FaultKindId::connection_reset || one.kind == FaultKindId::partition) &&
              one.to >= acquire.sent && std::ranges::count(one.targets, acquire.client) > 0;
     });
     return fault == record_.faults.end() ? never : std::max(fault->from, acquire.sent);
@@ -207,7 +208,7 @@ class HoldFinisher {
 
   bool has_clock_fault(WorldTime before) const {
     return std::ranges::any_of(record_.faults, [before](const FaultSpan& fault) {
-      return (fault.kind == "clock-jump" || fault.kind == "clock-drift") && fault.from <= before;
+      return changes_clock(fault.kind) && fault.from <= before;
     });
   }
 

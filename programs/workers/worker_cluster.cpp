@@ -405,11 +405,12 @@ void WorkerCluster::collect_problems(const Record& record) {
   const bool is_stuck =
       (kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter()) ||
       (application.is_deployment && !record.history.empty());
-  if (nothing_happened && !is_stuck) {
-    problems_.distrust = application.is_deployment
-                             ? nothing_to_check
-                             : "no worker reported holding a lock, and none used the resource. See "
-                               "docs/workers.md for the lines to print";
+  problems_.has_nothing_to_check = nothing_happened && !is_stuck && application.is_deployment;
+  problems_.has_spinning_thread = programs_.has_spinning_thread();
+  if (nothing_happened && !is_stuck && !application.is_deployment) {
+    problems_.distrust =
+        "no worker reported holding a lock, and none used the resource. See docs/workers.md for "
+        "the lines to print";
   }
   for (ProgramError& error : problems_.errors) {
     // A server's failure after a fault is a result, and no flaw of the set-up.

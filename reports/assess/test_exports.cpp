@@ -101,13 +101,26 @@ void write_saved_findings(JsonWriter& json, const TestReport& report) {
   json.end();
 }
 
+void write_gaps(JsonWriter& json, const TestReport& report) {
+  const Gap main = main_gap_of(report);
+  json.field("unknown", main.text).field("remedy", main.remedy).key("gaps").array();
+  for (const Gap& gap : report.gaps) {
+    if (!gap.forbids_pass()) continue;
+    json.object().field("id", gap_type(gap.kind).name).field("text", gap.text);
+    json.field("remedy", gap.remedy).field("forbids_risk", gap.effect == GapEffect::forbids_risk);
+    json.end();
+  }
+  json.end();
+}
+
 void write_test(JsonWriter& json, const TestReport& report) {
   json.object().field("schema_version", 1).field("verb", "test");
   json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
   json.field("target", report.subject).key("findings").array();
   for (const TestFinding& finding : report.findings) write_finding(json, finding);
-  json.end().field("unknown", report.unknown).field("remedy", report.remedy);
-  json.field("tested", report.tested).field("not_tested", report.not_tested);
+  json.end();
+  write_gaps(json, report);
+  json.field("tested", report.tested).field("not_tested", untested_parts_of(report));
   json.field("inferred", report.inferred).field("warnings", report.warnings).key("lease_ms");
   report.lease ? json.value(*report.lease / 1ms) : json.null();
   json.field("first_seed", report.seed).field("runs", report.runs);
@@ -161,11 +174,12 @@ CheckSuite test_suite(const TestReport& report) {
   if (status_of(report) != TestStatus::bug) {
     CheckCase no_bugs{"no-bugs"};
     no_bugs.description = "the test finished its plan and found no bug";
-    no_bugs.undecided = no_bugs.is_error = !report.unknown.empty();
-    no_bugs.remark = report.unknown;
-    no_bugs.detail = report.remedy;
+    const Gap gap = main_gap_of(report);
+    no_bugs.undecided = no_bugs.is_error = gap.forbids_pass();
+    no_bugs.remark = gap.text;
+    no_bugs.detail = gap.remedy;
     suite.cases.push_back(std::move(no_bugs));
-    suite.warnings.push_back("not tested: " + listed(report.not_tested));
+    suite.warnings.push_back("not tested: " + listed(untested_parts_of(report)));
   }
   for (CheckCase& one : suite.cases) {
     if (one.file.empty()) one.file = report.file;

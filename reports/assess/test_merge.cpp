@@ -58,12 +58,25 @@ TestFinding finding_in(const nlohmann::json& json) {
   return finding;
 }
 
+std::vector<Gap> gaps_in(const nlohmann::json& json) {
+  std::vector<Gap> gaps;
+  for (const nlohmann::json& gap : json.value("gaps", nlohmann::json::array())) {
+    const auto type = std::ranges::find(gap_table, gap.at("id").get<std::string>(), &GapType::name);
+    gaps.push_back({type == gap_table.end() ? GapKind::unspecified : type->kind, gap.at("text"),
+                    gap.at("remedy"),
+                    gap.at("forbids_risk") ? GapEffect::forbids_risk : GapEffect::forbids_pass});
+  }
+  if (gaps.empty() && json.at("unknown") != "")
+    gaps.push_back({GapKind::unspecified, json.at("unknown"), json.at("remedy")});
+  for (const nlohmann::json& part : json.at("not_tested"))
+    gaps.push_back({GapKind::not_tested, part});
+  return gaps;
+}
+
 TestReport report_in(const nlohmann::json& json) {
   TestReport report{.subject = json.at("target"),
-                    .unknown = json.at("unknown"),
-                    .remedy = json.at("remedy"),
+                    .gaps = gaps_in(json),
                     .tested = json.at("tested"),
-                    .not_tested = json.at("not_tested"),
                     .warnings = json.at("warnings"),
                     .seed = json.at("first_seed"),
                     .runs = json.at("runs"),
@@ -79,8 +92,10 @@ TestReport report_in(const nlohmann::json& json) {
   for (const nlohmann::json& finding : json.at("findings"))
     report.findings.push_back(finding_in(finding));
   report.skipped_trials = json.at("coverage").value("skipped_trials", std::uint64_t{0});
-  report.is_risk_unknown =
-      json.value("status", "") == "unknown" && status_of(report) == TestStatus::risk;
+  // Releases without "gaps" show only in their status that a gap outranks a risk.
+  if (json.value("status", "") == "unknown" && status_of(report) == TestStatus::risk &&
+      !report.gaps.empty())
+    report.gaps.front().effect = GapEffect::forbids_risk;
   for (const nlohmann::json& one : json.at("coverage").value("failures", nlohmann::json::array())) {
     report.failures[one.at("fault")] = {kind_in(one), one.at("id")};
   }
@@ -99,23 +114,19 @@ TestReport report_in(const nlohmann::json& json) {
   return report;
 }
 
-void add_new(std::vector<std::string>& list, const std::vector<std::string>& more) {
-  for (const std::string& item : more) {
+template <class Item>
+void add_new(std::vector<Item>& list, const std::vector<Item>& more) {
+  for (const Item& item : more) {
     if (std::ranges::count(list, item) == 0) list.push_back(item);
   }
 }
 
 void add_shard(TestReport& whole, const TestReport& part) {
-  if (whole.unknown.empty()) {
-    whole.unknown = part.unknown;
-    whole.remedy = part.remedy;
-  }
   add_new(whole.tested, part.tested);
-  add_new(whole.not_tested, part.not_tested);
+  add_new(whole.gaps, part.gaps);
   add_new(whole.warnings, part.warnings);
   whole.runs += part.runs;
   whole.skipped_trials += part.skipped_trials;
-  whole.is_risk_unknown |= part.is_risk_unknown;
   whole.was_cut_short |= part.was_cut_short;
   whole.wall = std::max(whole.wall, part.wall);
   whole.faults.insert(part.faults.begin(), part.faults.end());
@@ -132,6 +143,17 @@ void add_shard(TestReport& whole, const TestReport& part) {
     whole.points[point].planned += coverage.planned;
     whole.points[point].made += coverage.made;
   }
+}
+
+std::optional<Gap> missing_shard(const std::map<std::uint64_t, std::size_t>& by_shard,
+                                 std::uint64_t shards) {
+  if (by_shard.size() >= shards) return std::nullopt;
+  std::uint64_t missing = 1;
+  while (by_shard.contains(missing)) ++missing;
+  return Gap{GapKind::missing_shard,
+             fmt::format("only {} of {} shards were merged, and shard {} is missing",
+                         by_shard.size(), shards, missing),
+             "Run the missing shards, and merge all results again."};
 }
 
 }  // namespace
@@ -176,6 +198,8 @@ Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
                      .command = first.command,
                      .plan = first.plan},
                     {}};
+  const std::optional<Gap> missing = missing_shard(by_shard, first.shards);
+  if (missing) merged.report.gaps.push_back(*missing);
   std::vector<TestFinding> findings;
   std::vector<std::size_t> sources;
   for (const auto& [shard, index] : by_shard) {
@@ -183,17 +207,13 @@ Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
     std::ranges::copy(results[index].findings, std::back_inserter(findings));
     sources.resize(findings.size(), index);
   }
-  std::erase_if(merged.report.not_tested, [&](const std::string& condition) {
-    return std::ranges::count(merged.report.tested, condition) > 0;
+  // A shard lists a fault as not tested if its trials belong to the others.
+  std::erase_if(merged.report.gaps, [&](const Gap& gap) {
+    return !gap.forbids_pass() && std::ranges::count(merged.report.tested, gap.text) > 0;
   });
-  if (by_shard.size() < first.shards) {
-    std::uint64_t missing = 1;
-    while (by_shard.contains(missing)) ++missing;
-    merged.report.unknown = fmt::format("only {} of {} shards were merged, and shard {} is missing",
-                                        by_shard.size(), first.shards, missing);
-    merged.report.remedy = "Run the missing shards, and merge all results again.";
+  if (missing) {
     merged.report.warnings.push_back(
-        "the coverage and the findings are those of a part of the plan: " + merged.report.unknown);
+        "the coverage and the findings are those of a part of the plan: " + missing->text);
   }
   for (const std::size_t index : order_of(findings, false)) {
     merged.report.findings.push_back(findings[index]);

@@ -26,16 +26,6 @@ std::string when_of(const TestFinding& finding) {
 
 }  // namespace
 
-std::string_view name_of(TestStatus status) {
-  switch (status) {
-    case TestStatus::bug: return "bug";
-    case TestStatus::risk: return "risk";
-    case TestStatus::pass: return "pass";
-    case TestStatus::unknown: break;
-  }
-  return "unknown";
-}
-
 bool is_open(const TestFinding& finding) {
   return finding.kind != FindingKind::note && !finding.accepted;
 }
@@ -93,12 +83,24 @@ std::string coverage_text(const TestReport& report) {
       shard.empty() ? "" : ", in " + shard);
 }
 
-TestStatus status_of(const TestReport& report) {
-  if (!report.findings.empty() && is_open(report.findings.front())) {
-    if (report.findings.front().kind == FindingKind::bug) return TestStatus::bug;
-    if (!report.is_risk_unknown) return TestStatus::risk;
+Gap main_gap_of(const TestReport& report) {
+  const auto gap = std::ranges::find_if(report.gaps, &Gap::forbids_pass);
+  return gap == report.gaps.end() ? Gap() : *gap;
+}
+
+std::vector<std::string> untested_parts_of(const TestReport& report) {
+  std::vector<std::string> parts;
+  for (const Gap& gap : report.gaps) {
+    if (!gap.forbids_pass()) parts.push_back(gap.text);
   }
-  return report.unknown.empty() ? TestStatus::pass : TestStatus::unknown;
+  return parts;
+}
+
+TestStatus status_of(const TestReport& report) {
+  std::optional<FindingKind> worst;
+  if (!report.findings.empty() && is_open(report.findings.front()))
+    worst = report.findings.front().kind;
+  return lockstep::status_of(worst, report.gaps);
 }
 
 TestStatus status_of(const std::vector<TestReport>& reports) {
@@ -131,7 +133,7 @@ std::string summary_of(const TestReport& report) {
   switch (status_of(report)) {
     case TestStatus::bug: return summary_of(report.findings.front());
     case TestStatus::risk: return "no bug found, but " + summary_of(report.findings.front());
-    case TestStatus::unknown: return report.unknown;
+    case TestStatus::unknown: return main_gap_of(report).text;
     case TestStatus::pass: break;
   }
   const auto accepted = std::ranges::count(report.findings, true, &TestFinding::accepted);

@@ -9,16 +9,13 @@
 #include <vector>
 
 #include "core/finding.hpp"
+#include "core/gap.hpp"
 #include "core/margin.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/check_report.hpp"
 #include "reports/text/answer.hpp"
 
 namespace lockstep::reports {
-
-enum class TestStatus : std::uint8_t { bug, risk, pass, unknown };
-
-std::string_view name_of(TestStatus status);
 
 struct TestFinding {
   std::string id;
@@ -62,10 +59,8 @@ struct TestReport {
   std::string file{};  // the tested program or scenario, if there is one
   /// Bugs come first, then open risks, accepted risks and notes.
   std::vector<TestFinding> findings{};
-  std::string unknown{};  // why too little was observed; empty if it was enough
-  std::string remedy{};   // what to add in that case
+  std::vector<Gap> gaps{};  // Each stage of the test appends its own.
   std::vector<std::string> tested{};
-  std::vector<std::string> not_tested{};
   std::vector<std::string> warnings{};
   std::optional<Duration> lease{};
   std::uint64_t seed = 0;  // the first
@@ -87,8 +82,6 @@ struct TestReport {
   std::string new_findings_in{};     // the directory, if this test has added to it
   bool can_accept_risks = true;      // Its command has --accept.
   std::uint64_t skipped_trials = 0;  // by a limit, or because no rival could be arranged
-  bool is_risk_unknown = false;  // So little was tested that RISK would wrongly suggest "no bug".
-  bool lacks_precondition = false;  // No run could have shown that a finding is fixed.
   ResultsByFault results{};
   std::optional<Duration> blocked_by_crash{};
 };
@@ -106,6 +99,11 @@ struct CoverageCounts {
 CoverageCounts coverage_of(const TestReport& report);
 /// "34 of 34 points, 7 kinds of fault, 212 of 212 trials"; empty for a model.
 std::string coverage_text(const TestReport& report);
+
+/// The first gap that forbids a pass. Without one, its texts are empty.
+Gap main_gap_of(const TestReport& report);
+/// The gaps that are only listed, as noun phrases.
+std::vector<std::string> untested_parts_of(const TestReport& report);
 
 /// An accepted risk does not count.
 TestStatus status_of(const TestReport& report);

@@ -121,7 +121,7 @@ class TestText {
   std::string next_step() const {
     const bool has_accepted = std::ranges::any_of(report_.findings, &TestFinding::accepted);
     const std::string text =
-        status_ == TestStatus::unknown ? report_.remedy
+        status_ == TestStatus::unknown ? main_gap_of(report_).remedy
         : report_.has_only_saved_runs  ? "Keep it as a regression test."
         : std::ranges::any_of(report_.findings, is_unbounded)
             ? "Check the margins below. [accept] does not state them, so any margin passes."
@@ -200,7 +200,8 @@ class TestText {
     text += labelled(style_.bold("Coverage"), coverage_text(report_), field_indent);
     if (with_tested) text += field("Tested", report_.tested);
     // Beside a bug, the list is of no use yet.
-    if (status_ != TestStatus::bug || is_full()) text += field("Not tested", report_.not_tested);
+    if (status_ != TestStatus::bug || is_full())
+      text += field("Not tested", untested_parts_of(report_));
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
     return text;
   }

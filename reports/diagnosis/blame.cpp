@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/wording/plain.hpp"
@@ -52,29 +53,29 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
   const WorldTime end = std::min(fault.to, outcome.record.ended_at);
   const std::string length = end > fault.from ? " for " + format_rounded(end - fault.from) : "";
   const std::string amount = format_rounded(std::chrono::abs(Duration(planned.amount)));
-  if (kind == "gc-pause") return fmt::format("{} {} paused{}", nodes, was, length);
-  if (kind == "power-loss") {
+  if (kind == FaultKindId::gc_pause) return fmt::format("{} {} paused{}", nodes, was, length);
+  if (kind == FaultKindId::power_loss) {
     return nodes + (planned.detail.empty() ? " lost power" : " lost power, with torn writes");
   }
-  if (kind == "state-loss") return nodes + " restarted with an empty disk";
-  if (kind == "crash") {
+  if (kind == FaultKindId::state_loss) return nodes + " restarted with an empty disk";
+  if (kind == FaultKindId::crash) {
     const bool is_client = std::ranges::count(outcome.record.processes, fault.targets[0]) > 0;
     return nodes + (is_client || fault.to == never ? " crashed" : " restarted after a crash");
   }
   const std::string clock =
       fault.targets.size() == 1 ? nodes + "'s clock" : "the clocks of " + nodes;
-  if (kind == "clock-jump") {
+  if (kind == FaultKindId::clock_jump) {
     return fmt::format("{} jumped {} {}", clock, amount, planned.amount < 0 ? "back" : "forward");
   }
-  if (kind == "clock-drift") {
+  if (kind == FaultKindId::clock_drift) {
     return fmt::format("{} ran {:.3g}% {} than real time", clock,
                        static_cast<double>(std::abs(planned.amount)) / 1e7,
                        planned.amount < 0 ? "slower" : "faster");
   }
-  if (kind == "delay") {
+  if (kind == FaultKindId::delay) {
     return delayed_messages(planned, fault.targets) + " were delayed by up to " + amount;
   }
-  if (kind != "partition") return fault.text;
+  if (kind != FaultKindId::partition) return fault.text;
   // A fault without a duration lasts until all faults end, so its length means nothing.
   const std::string time = planned.lasts == Duration::zero() ? "" : length;
   const std::string others = list_nodes(
@@ -92,7 +93,7 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
 }
 
 std::string describe_prolonged_pause(const Record& record, const FaultSpan& fault) {
-  if (fault.kind != "gc-pause") return "";
+  if (fault.kind != FaultKindId::gc_pause) return "";
   WorldTime end = fault.to;
   for (const FaultSpan& other : record.faults) {
     if (other.kind == fault.kind && other.targets == fault.targets && other.from <= end) {
@@ -172,7 +173,7 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
   }
   // A pause at the very start only decides which client comes first.
   const auto delays_start = [&](const FaultSpan* fault) {
-    return fault != main && fault->kind == "gc-pause" && fault->from == WorldTime();
+    return fault != main && fault->kind == FaultKindId::gc_pause && fault->from == WorldTime();
   };
   if (!std::ranges::all_of(needed, delays_start)) std::erase_if(needed, delays_start);
   std::vector<const FaultSpan*> named;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep::reports {
@@ -16,7 +17,8 @@ bool is_server(const Record& record, const std::string& node) {
 }
 
 bool is_network_fault(const FaultSpan& fault) {
-  return fault.kind == "partition" || fault.kind == "loss" || fault.kind == "delay";
+  return fault.kind == FaultKindId::partition || fault.kind == FaultKindId::loss ||
+         fault.kind == FaultKindId::delay;
 }
 
 }  // namespace
@@ -46,7 +48,7 @@ const FaultSpan* communication_fault(const Record& record, const Incident& incid
                                 std::ranges::any_of(fault.targets, server);
     if (is_network_fault(fault) && (fault.targets.empty() || on_holder_link)) return &fault;
     const bool only_servers = !fault.targets.empty() && std::ranges::all_of(fault.targets, server);
-    const bool clock = fault.kind.starts_with("clock");
+    const bool clock = changes_clock(fault.kind);
     if (only_servers && !clock && at_server == nullptr) at_server = &fault;
   }
   return at_server;
@@ -64,7 +66,7 @@ const FaultSpan* dead_renewer(const Outcome& outcome, const Incident& incident) 
     if (own && event.change == GrantChange::renewed) since = std::max(since, event.at);
   }
   for (const FaultSpan& fault : record.faults) {
-    if (fault.kind != "dead-thread" || fault.targets.front() != holder) continue;
+    if (fault.kind != FaultKindId::dead_thread || fault.targets.front() != holder) continue;
     if (fault.from < since || fault.from > incident.ended->at) continue;
     return &fault;
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
@@ -19,7 +20,8 @@ Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitL
                 .fix_kind = FixKind::none,
                 .anomaly = "permit-leak"};
   const bool needs_crash = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
-    return (fault.kind == "crash" || fault.kind == "sigterm") && blame.is_needed(fault) &&
+    return (fault.kind == FaultKindId::crash || fault.kind == FaultKindId::sigterm) &&
+           blame.is_needed(fault) &&
            std::ranges::count(record.processes, fault.targets.front()) > 0;
   });
   if (needs_crash) {

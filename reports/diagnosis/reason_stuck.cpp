@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "core/fault_kinds.hpp"
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
 #include "reports/diagnosis/traced.hpp"
@@ -260,7 +261,8 @@ class StuckLock {
     add(last.at + lasts, last.server, fmt::format("does not expire {}'s lock", holder_),
         StepFlag::overdue);
     const auto sets_server_back = [&](const FaultSpan& fault) {
-      return fault.kind == "clock-jump" && outcome_.scenario.faults.at(fault.fault).amount < 0 &&
+      return fault.kind == FaultKindId::clock_jump &&
+             outcome_.scenario.faults.at(fault.fault).amount < 0 &&
              fault.targets.front().starts_with(last.server);
     };
     if (std::ranges::any_of(record_.faults, sets_server_back)) {
@@ -282,7 +284,8 @@ class StuckLock {
   void explain_dead_thread() {
     if (record_.beliefs.empty() || record_.beliefs.back().end != BeliefEnd::crashed) return;
     for (const FaultSpan& fault : record_.faults) {
-      if (fault.kind != "dead-thread" || fault.from != record_.beliefs.back().to) continue;
+      if (fault.kind != FaultKindId::dead_thread || fault.from != record_.beliefs.back().to)
+        continue;
       reason_ = {Assumption::left_behind_ends, source_of(record_.faults, fault),
                  fault.targets.front() + "'s process kept a lock that none of its threads used",
                  "Lock outlives its thread",

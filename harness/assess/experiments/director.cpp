@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "backends/backend.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/violation.hpp"
@@ -154,8 +155,9 @@ class Director final : public FaultDirector, private DirectorState {
         record.faults.back().to > now || now >= calm_at(record, now))
       return false;
     const std::string& step = (second_->when.step.empty() ? newest_->fault : *second_).when.step;
-    return newest_->fault.kind == "sql-error" ? request_of_point(point) == request_of_point(step)
-                                              : server_of_point(point) == server_of_point(step);
+    return newest_->fault.kind == FaultKindId::sql_error
+               ? request_of_point(point) == request_of_point(step)
+               : server_of_point(point) == server_of_point(step);
   }
 
   std::vector<Fault> inject(std::size_t index, bool is_setup, const std::string& client,
@@ -180,10 +182,11 @@ class Director final : public FaultDirector, private DirectorState {
     run_.attempts_of_faults.push_back(attempt);
     if (fault.detail == all_idle_detail) idle_until_ = now + Duration(fault.amount);
     injected_at_ = now;
-    if (fault.kind == "delay") delivered_at_ = now + fault.lasts + Duration(fault.amount);
-    latest_end_ =
-        std::max(latest_end_,
-                 now + fault.lasts + (fault.kind == "sigterm" ? grace_period : longest_overrun));
+    if (fault.kind == FaultKindId::delay)
+      delivered_at_ = now + fault.lasts + Duration(fault.amount);
+    latest_end_ = std::max(
+        latest_end_,
+        now + fault.lasts + (fault.kind == FaultKindId::sigterm ? grace_period : longest_overrun));
     return fault;
   }
 
@@ -232,6 +235,12 @@ TrialRun run_trial(const Trial& trial, const Bounds& bounds) {
   made.outcome = run(trial.scenario, options);
   made.could_fail = preconditions_met(trial, made);
   return made;
+}
+
+directed::FreshRuns fresh_runs(const Bounds& bounds, WorkerPool* pool) {
+  return directed::FreshRuns(
+      [&bounds](const Scenario& one) { return run_trial({.scenario = one}, bounds).outcome; },
+      pool);
 }
 
 Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {

@@ -4,10 +4,14 @@
 
 #include "harness/assess/trial.hpp"
 #include "harness/contained.hpp"
+#include "harness/directed/fresh_runs.hpp"
 
 namespace lockstep::assess {
 
 TrialRun run_trial(const Trial& trial, const Bounds& bounds);
+
+/// Runs scenarios as trials without attempts. `bounds` must outlive the result.
+directed::FreshRuns fresh_runs(const Bounds& bounds, WorkerPool* pool = nullptr);
 
 /// Runs a scenario with a trace.
 Outcome run_traced(const Scenario& scenario, const Bounds& bounds);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/order.hpp"
 #include "core/program_settings.hpp"
 #include "harness/analysis/thresholds.hpp"
@@ -232,7 +233,7 @@ std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultS
       failing.duration += std::chrono::ceil<std::chrono::seconds>(hold);
   }
   // Jumps add up, so a run that needs several says nothing about the size of one.
-  if (scale.kind == "clock-jump" &&
+  if (scale.kind == FaultKindId::clock_jump &&
       std::ranges::count(failing.faults, scale.kind, &Fault::kind) > 1)
     return safe;
   safe = search.lowered(safe, failing, silence);

@@ -21,39 +21,32 @@ constexpr int tries_alone = 3;
 }  // namespace
 
 Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds& bounds,
-                     KnownRuns& shared)
+                     directed::Experiments& shared)
     : finding_(finding),
       type_(type),
       bounds_(bounds),
       symptom_(finding.symptom),
       scenario_(finding.run ? finding.run->outcome.scenario : finding.trial.scenario),
-      best_(finding.run),
-      shared_(shared) {
-  if (best_) own_.add(best_);
+      runs_(shared) {
+  if (finding.run) runs_.add(best_.emplace(finding.run->outcome));
 }
 
-std::shared_ptr<const TrialRun> Reduction::run(const Trial& trial) {
-  if (trial.attempts.empty()) {
-    if (auto known = own_.find(trial.scenario)) return known;
-    if (auto known = shared_.find(trial.scenario)) return known;
-  }
-  auto made = std::make_shared<const TrialRun>(run_trial(trial, bounds_));
-  if (type_.is_program && !CancellationScope::is_cancelled())
-    (trial.attempts.empty() ? shared_ : own_).add(made);
+Outcome Reduction::run(const Trial& trial) {
+  if (type_.is_program && trial.attempts.empty()) return runs_.run_one(trial.scenario);
+  Outcome made = run_trial(trial, bounds_).outcome;
+  if (type_.is_program && !CancellationScope::is_cancelled()) runs_.add(made);
   return made;
 }
 
 Outcome Reduction::outcome_of(const Scenario& scenario) {
-  if (!type_.is_program) return watched_run(scenario);
-  if (CancellationScope::is_cancelled() && !shared_.find(scenario)) return {};
-  return run({.scenario = scenario})->outcome;
+  return type_.is_program ? runs_.run_one(scenario) : watched_run(scenario);
 }
 
 bool Reduction::keep(const Trial& trial) {
   if (CancellationScope::is_cancelled()) return false;
-  const std::shared_ptr<const TrialRun> made = run(trial);
+  Outcome made = run(trial);
   if (CancellationScope::is_cancelled()) return false;
-  std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
+  std::optional<Symptom> symptom = classify(made, finding_.trial, type_);
   if (!symptom) return false;
   // A control run may have named a model's risk, which its trial does not show.
   if (!type_.is_program && symptom->kind == FindingKind::risk) symptom->id = symptom_.id;
@@ -63,8 +56,8 @@ bool Reduction::keep(const Trial& trial) {
        (symptom->kind == symptom_.kind && symptom->property == symptom_.property));
   if (*symptom != symptom_ && !was_misnamed) return false;
   symptom_ = *symptom;
-  scenario_ = made->outcome.scenario;
-  best_ = made;
+  scenario_ = made.scenario;
+  best_ = std::move(made);
   return true;
 }
 
@@ -100,7 +93,7 @@ void Reduction::isolate_attempt() {
 
 /// Drops the faults and the time after a violation that has a time of its own.
 void Reduction::end_at_failure() {
-  const Outcome& outcome = best_->outcome;
+  const Outcome& outcome = *best_;
   const Verdict* const verdict = violation_of(outcome, symptom_.property);
   if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property)) return;
   Scenario shorter = scenario_;
@@ -129,16 +122,15 @@ void Reduction::try_controls() {
 bool Reduction::shrink_load() {
   if (symptom_.property != "invariants") return false;
   const std::optional<Scenario> directed = directed::shrink_load(
-      best_->outcome, {type_.tolerated_delay, symptom_.kind != FindingKind::bug},
-      [this](const Scenario& scenario) { return outcome_of(scenario); });
+      *best_, {type_.tolerated_delay, symptom_.kind != FindingKind::bug}, runs_);
   if (!directed || CancellationScope::is_cancelled()) return false;
   // It breaks the same invariant, even if it also shows two holders, which would name the finding.
-  const std::shared_ptr<const TrialRun> made = run({.scenario = *directed});
-  const std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
+  Outcome made = runs_.run_one(*directed);
+  const std::optional<Symptom> symptom = classify(made, finding_.trial, type_);
   if (!symptom || symptom->kind != symptom_.kind) return false;
   if (symptom->property == symptom_.property) symptom_ = *symptom;
   scenario_ = *directed;
-  best_ = made;
+  best_ = std::move(made);
   return true;
 }
 

@@ -1,12 +1,12 @@
 #pragma once
 // Shrinks a finding to the faults that it needs, which decide whether it is a bug or a risk.
 
-#include <memory>
+#include <optional>
 #include <vector>
 
-#include "harness/assess/experiments/known_runs.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/contained.hpp"
+#include "harness/directed/remembered_runs.hpp"
 
 namespace lockstep::assess {
 
@@ -14,7 +14,9 @@ namespace lockstep::assess {
 /// design allows. This one only removes things. A CancellationScope ends it with what it has.
 class Reduction {
  public:
-  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds, KnownRuns& shared);
+  /// The findings of one test need many of the same controls, so they share their runs of programs.
+  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds,
+            directed::Experiments& shared);
 
   void shrink();
   const Scenario& scenario() const { return scenario_; }
@@ -22,12 +24,14 @@ class Reduction {
   /// after, or none.
   const Symptom& symptom() const { return symptom_; }
   /// The run of scenario(), without a trace. It is null for a model that was not shrunk.
-  const Outcome* outcome() const { return best_ ? &best_->outcome : nullptr; }
+  const Outcome* outcome() const { return best_ ? &*best_ : nullptr; }
   /// Runs a scenario, unless that was done before.
   Outcome outcome_of(const Scenario& scenario);
+  /// Runs real programs in the same way.
+  directed::Experiments& runs() { return runs_; }
 
  private:
-  std::shared_ptr<const TrialRun> run(const Trial& trial);
+  Outcome run(const Trial& trial);
   /// Makes it the smallest case if it has the symptom.
   bool keep(const Trial& trial);
   bool keep(Scenario scenario);
@@ -42,11 +46,10 @@ class Reduction {
   const Bounds& bounds_;
   Symptom symptom_;
   Scenario scenario_;
-  std::shared_ptr<const TrialRun> best_;
-  KnownRuns& shared_;
+  std::optional<Outcome> best_;
   /// A run with attempts records more than its scenario alone would. If it were shared, a result
   /// could depend on the order of the threads.
-  KnownRuns own_;
+  directed::RememberedRuns runs_;
 };
 
 }  // namespace lockstep::assess

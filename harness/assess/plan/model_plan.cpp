@@ -3,6 +3,7 @@
 #include <map>
 
 #include "backends/backend.hpp"
+#include "core/fault_kinds.hpp"
 #include "harness/assess/plan/model_injections.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/catalog/defects.hpp"
@@ -198,6 +199,11 @@ class ModelPlan final : public Plan {
     return names;
   }
 
+  bool rules_out(const Condition& fault) const override {
+    const auto known = was_possible_.find(std::string(fault.summary));
+    return known != was_possible_.end() && !known->second;
+  }
+
  private:
   bool is_given(std::string_view name) const {
     return std::ranges::count(options_.given, name) > 0;
@@ -241,7 +247,7 @@ class ModelPlan final : public Plan {
     Trial trial{
         .scenario = scenario_of(run, options_), .conditions = {condition}, .matrix_run = run};
     const auto sets_clocks_apart = [](const Fault& one) {
-      return one.kind == "clock-jump" && one.when.step.empty();
+      return one.kind == FaultKindId::clock_jump && one.when.step.empty();
     };
     if (std::ranges::any_of(trial.scenario.faults, sets_clocks_apart))
       trial.conditions.push_back(conditions::client_clock);

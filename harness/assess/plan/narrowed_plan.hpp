@@ -48,6 +48,7 @@ class NarrowedPlan final : public Plan {
   const Outcome* fault_free_run() const override { return whole_->fault_free_run(); }
   LockType type() const override { return whole_->type(); }
   std::vector<std::string> left_out() const override { return whole_->left_out(); }
+  bool rules_out(const Condition& fault) const override { return whole_->rules_out(fault); }
   std::string digest() const override { return whole_->digest(); }
   std::vector<std::string> inferred() const override { return whole_->inferred(); }
 

@@ -15,6 +15,8 @@ namespace lockstep::assess {
 constexpr std::uint64_t model_runs_per_second = 150;
 constexpr std::uint64_t model_events_per_second = 300'000;
 
+constexpr const char* unreached_code = "code that these runs did not reach";
+
 /// A plan is deterministic: its trials depend only on the options and on the outcomes of its runs.
 class Plan {
  public:
@@ -50,6 +52,8 @@ class Plan {
   virtual LockType type() const = 0;
   /// What this plan never tries, as noun phrases.
   virtual std::vector<std::string> left_out() const = 0;
+  /// Whether `left_out` says that the settings allow no trial of this fault.
+  virtual bool rules_out(const Condition&) const { return false; }
   /// Identifies what the plan has observed; empty if it depends on no observation.
   virtual std::string digest() const { return {}; }
   /// The locks that were inferred from an application's statements.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "core/program_settings.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
@@ -23,7 +24,7 @@ Attempt attempt_at(const Point& point, PointFault fault, Condition condition) {
 
 bool takes_too_long(const PointFault& one, const Profile& profile) {
   const Fault& fault = one.fault;
-  const Duration length = fault.kind == "delay" ? Duration(fault.amount) : fault.lasts;
+  const Duration length = fault.kind == FaultKindId::delay ? Duration(fault.amount) : fault.lasts;
   return profile.type.lease > longest_tested_lease && length > profile.type.lease / 2 &&
          fault.detail != all_idle_detail;
 }
@@ -38,7 +39,7 @@ void prolong(Attempt& attempt, Pacing& pacing) {
     main.holds_client += time + 3s;  // A rival may wait before it connects again.
   } else if (fault_type(attempt.condition.id).precondition != Precondition::rival_meanwhile) {
     pacing.tail = std::max(pacing.tail, 2 * time);
-  } else if (main.fault.kind == "delay") {
+  } else if (main.fault.kind == FaultKindId::delay) {
     main.fault.amount = std::max(main.fault.amount, time.count());
   } else {
     main.fault.lasts = std::max(main.fault.lasts, time);
@@ -148,7 +149,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
     Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition));
     last.placement = Placement::last;
     last.not_before = point.last;
-    if (last.main.fault.kind == "crash") last.main.fault.lasts = 1ms;
+    if (last.main.fault.kind == FaultKindId::crash) last.main.fault.lasts = 1ms;
   }
   return attempts;
 }

@@ -10,7 +10,6 @@
 #include "core/cut.hpp"
 #include "core/holders.hpp"
 #include "core/program_settings.hpp"
-#include "core/spinning.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/group_trials.hpp"
 #include "harness/assess/plan/guided_search.hpp"
@@ -152,7 +151,7 @@ class ProgramPlan final : public Plan {
     if (stage_ == Stage::lease) return learn_lease(outcome);
     if (stage_ == Stage::faults) return;
     if (stage_ != Stage::observation) return learn_groups(outcome);
-    has_spun_ |= outcome.gave_up.ends_with(may_wait_for_thread);
+    has_spun_ |= outcome.gave_up_because == GiveUpReason::spinning_thread;
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
     if (!observed_) observed_ = std::make_shared<Outcome>(outcome);
     if (!first_observed_) first_observed_ = observed_;
@@ -201,7 +200,7 @@ class ProgramPlan final : public Plan {
   std::vector<std::string> inferred() const override { return inferred_; }
 
   std::vector<std::string> left_out() const override {
-    std::vector<std::string> names{"code that these runs did not reach"};
+    std::vector<std::string> names{unreached_code};
     if (!is_complete_ && selection_.is_all) names.insert(names.begin(), "all faults");
     if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "core/foreign_release.hpp"
 #include "core/program_settings.hpp"
 #include "core/violation.hpp"
@@ -155,7 +156,7 @@ class Classifier {
     if (type_.hides_grants || !record_.events || violation.property == program_error_property)
       return true;
     const bool has_no_lease = type_.lifetime == GrantLifetime::transaction &&
-                              !type_.lease_is_known && fault.kind == "gc-pause" &&
+                              !type_.lease_is_known && fault.kind == FaultKindId::gc_pause &&
                               !may_have_hidden_lease(*record_.events);
     return !has_no_lease && !kept_grant_during(fault, record_);
   }
@@ -207,7 +208,8 @@ class Classifier {
                         : Allowance::nothing;
       }
       // A real server's clients may wait for data that is gone, such as a revision or a table.
-      if (is_about_progress && fault.kind == "state-loss" && !type_.has_simulated_service)
+      if (is_about_progress && fault.kind == FaultKindId::state_loss &&
+          !type_.has_simulated_service)
         allowance = Allowance::anything;
       if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
       consider(condition, allowance);
@@ -340,7 +342,7 @@ class Classifier {
       return std::ranges::count(record_.processes, target) == 0 || fault.targets.size() > 1 ||
              target == client_of(record_.beliefs.at(*breach.first).process) ||
              target == client_of(record_.beliefs.at(*breach.second).process) ||
-             fault.kind == "clock-jump";
+             fault.kind == FaultKindId::clock_jump;
     });
   }
 

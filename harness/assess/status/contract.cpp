@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
+
 namespace lockstep::assess {
 namespace {
 
@@ -46,8 +48,9 @@ Allowance allowance_of(const Condition& condition, GrantLifetime lifetime) {
 
 Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {
   const Fault& planned = outcome.scenario.faults.at(fault.fault);
-  if (fault.kind == "delay" || fault.kind == "slow-disk") return Duration(planned.amount);
-  if (fault.kind == "release-race") return {};  // It only makes the work longer.
+  if (fault.kind == FaultKindId::delay || fault.kind == FaultKindId::slow_disk)
+    return Duration(planned.amount);
+  if (fault.kind == FaultKindId::release_race) return {};  // It only makes the work longer.
   return std::min(planned.lasts, std::min(fault.to, outcome.record.ended_at) - fault.from);
 }
 
@@ -55,7 +58,8 @@ Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const Loc
   const Record& record = outcome.record;
   const auto* const row = std::ranges::find(program_faults, fault.kind, &FaultRow::kind);
   if (row == std::end(program_faults)) return conditions::lost_state.assumed_away();
-  if (fault.kind == "sql-error" && !outcome.scenario.faults.at(fault.fault).detail.empty()) {
+  if (fault.kind == FaultKindId::sql_error &&
+      !outcome.scenario.faults.at(fault.fault).detail.empty()) {
     return conditions::sql_timeout;
   }
   const std::string& target = fault.targets.front();
@@ -65,7 +69,8 @@ Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const Loc
     return row->at_server.assumed_away(row->at_server.breaks_assumption || !keeps_grants);
   }
   if (std::ranges::count(record.processes, target) > 0) return row->at_client;
-  if (fault.kind == "delay" && delay_of(outcome, fault) > type.lease) return conditions::long_work;
+  if (fault.kind == FaultKindId::delay && delay_of(outcome, fault) > type.lease)
+    return conditions::long_work;
   if (row->at_server.stress != Stress::restart) return row->at_server;
   if (type.has_simulated_service) return conditions::lost_state.assumed_away();
   return row->at_server.assumed_away(std::ranges::count(type.durable_servers, target) == 0);
@@ -78,9 +83,9 @@ std::vector<Condition> conditions_in(const Outcome& outcome, const LockType& typ
     const auto is_client = [&](const std::string& node) {
       return std::ranges::count(outcome.record.processes, node) > 0;
     };
-    if (fault.kind == "partition" && std::ranges::any_of(fault.targets, is_client))
+    if (fault.kind == FaultKindId::partition && std::ranges::any_of(fault.targets, is_client))
       condition = conditions::partition;
-    if (fault.kind == "delay" && std::ranges::count(fault.targets, "resource") > 0)
+    if (fault.kind == FaultKindId::delay && std::ranges::count(fault.targets, "resource") > 0)
       condition = conditions::delayed_write;
     if (outcome.record.faults.size() > 1 && condition.stress == Stress::none)
       condition.stress = Stress::delay;

@@ -5,6 +5,7 @@
 
 #include "checker/check_result.hpp"
 #include "checker/properties/ledger.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
@@ -94,7 +95,7 @@ std::optional<Duration> time_blocked_by_crash(const Record& record) {
     const Duration wait = next->from - hold->to;
     const bool had_other_fault = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
       return fault.from < next->from &&
-             (fault.kind == "crash" ? fault.from : fault.to) > hold->to + 1ms;
+             (fault.kind == FaultKindId::crash ? fault.from : fault.to) > hold->to + 1ms;
     });
     if (!had_other_fault && was_wanted(record, hold->lock, next->from - wait / 4, next->from))
       longest = std::max(longest.value_or(wait), wait);

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/checked_objects.hpp"
+#include "core/fault_kinds.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -40,17 +41,6 @@ bool has_expired(const ObservedGrant& grant, WorldTime by) {
 }
 
 }  // namespace
-
-bool may_change(const Event& event) {
-  if (event.protocol == Protocol::http) return event.name != "GET" && event.name != "HEAD";
-  if (event.action == Event::Action::received) return false;
-  return event.protocol == Protocol::unknown || event.action == Event::Action::commit ||
-         !event.is_understood || !event.script.empty() || event.action == Event::Action::write ||
-         std::ranges::any_of(event.accesses, &DataAccess::writes) ||
-         std::ranges::any_of(event.locks, [](const LockOperation& lock) {
-           return lock.kind != LockOperation::Kind::check;
-         });
-}
 
 bool reports_holds(const Record& record) {
   return !record.beliefs.empty() &&
@@ -130,7 +120,7 @@ bool lease_ran_out(const Record& record, const Verdict& violation, const LockTyp
 }
 
 bool kept_grant_during(const FaultSpan& fault, const Record& record) {
-  if (fault.kind != "gc-pause" || !record.events) return false;
+  if (fault.kind != FaultKindId::gc_pause || !record.events) return false;
   const auto was_lost = [](const ObservedGrant& grant) {
     return grant.origin != HoldOrigin::guessed_key && grant.hold.release &&
            grant.hold.loss != GrantLoss::none;
@@ -170,7 +160,7 @@ bool awaits_expiry(const Record& record) {
 
 bool lost_grant_to_clock_jump(const Record& record, const Verdict& violation) {
   const auto jump = std::ranges::find_if(record.faults, [&](const FaultSpan& fault) {
-    return fault.kind == "clock-jump" &&
+    return fault.kind == FaultKindId::clock_jump &&
            std::ranges::count(record.processes, fault.targets.front()) > 0;
   });
   if (jump == record.faults.end()) return false;

@@ -9,9 +9,6 @@
 
 namespace lockstep::assess {
 
-/// Whether the request writes, locks or commits, or may do so unseen.
-bool may_change(const Event& event);
-
 /// Whether the programs reported their holds themselves. Otherwise their requests show them.
 bool reports_holds(const Record& record);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
@@ -82,7 +83,7 @@ class HolderConduct {
       if (event.client == holder_ && event.sent >= fault.from && event.sent <= end)
         last = std::max(last, std::min(finished_at(event, log_), record_.ended_at));
     }
-    const bool slows_only_work = fault.kind == "delay" && grant_ != nullptr &&
+    const bool slows_only_work = fault.kind == FaultKindId::delay && grant_ != nullptr &&
                                  fault.targets.front() != log_.events[grant_->hold.acquire].server;
     return slows_only_work && renewed_during(end, last) ? end : last;
   }

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "core/row_stores.hpp"
 #include "core/without_ids.hpp"
@@ -58,11 +59,11 @@ class PreconditionCheck {
  private:
   /// The client that the fault is aimed at. Its own requests are no rivalry.
   const std::string& client_of(const FaultSpan& fault) const {
-    if (fault.kind == "clock-drift") {  // It may change only the clocks of servers.
+    if (fault.kind == FaultKindId::clock_drift) {  // It may change only the clocks of servers.
       const auto visit = std::ranges::find(log_.visits, fault.from, &PointVisit::at);
       if (visit != log_.visits.end()) return visit->client;
     }
-    return fault.kind == "delay" ? fault.targets.back() : fault.targets.front();
+    return fault.kind == FaultKindId::delay ? fault.targets.back() : fault.targets.front();
   }
 
   const std::string& holder_of(const Belief& hold) const {
@@ -186,17 +187,18 @@ bool has_reached_limit(const Record& record) {
 bool was_met_by_call(const FaultSpan& fault, const Record& record) {
   if (!record.events) return true;
   const EventLog& log = *record.events;
-  if (fault.kind == "disk-error")
+  if (fault.kind == FaultKindId::disk_error)
     return log.failed_disk_calls.lower_bound(fault.from) !=
            log.failed_disk_calls.upper_bound(fault.to);
-  if (fault.kind == "redis-error") {
+  if (fault.kind == FaultKindId::redis_error) {
     return std::ranges::any_of(log.events, [&](const Event& event) {
       return event.result.is_error() && event.replied >= fault.from && event.sent <= fault.to;
     });
   }
   // These end when a call meets them, or else with all other faults.
-  const bool awaits_call =
-      fault.kind == "sql-error" || fault.kind == "http-error" || fault.kind == "connection-reset";
+  const bool awaits_call = fault.kind == FaultKindId::sql_error ||
+                           fault.kind == FaultKindId::http_error ||
+                           fault.kind == FaultKindId::connection_reset;
   return !awaits_call || fault.to < record.healed_at;
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/fault_kinds.hpp"
 #include "programs/deployment/services/launch.hpp"
 
 namespace lockstep::deployment {
@@ -14,7 +15,8 @@ constexpr Duration membership_retry_delay = 1s;
 
 std::size_t MembershipChanges::next_change() const {
   std::size_t next = done_;
-  while (next < record_.faults.size() && record_.faults[next].kind != "membership") ++next;
+  while (next < record_.faults.size() && record_.faults[next].kind != FaultKindId::membership)
+    ++next;
   return next;
 }
 

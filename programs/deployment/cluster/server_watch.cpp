@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "core/fault_kinds.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -37,7 +38,7 @@ bool has_fault_since(const Record& record, WorldTime since) {
 
 bool was_restarted(const Record& record, const std::string& server) {
   return std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
-    return (fault.kind == "crash" || fault.kind == "power-loss") &&
+    return (fault.kind == FaultKindId::crash || fault.kind == FaultKindId::power_loss) &&
            std::ranges::count(fault.targets, server) > 0;
   });
 }
@@ -45,7 +46,7 @@ bool was_restarted(const Record& record, const std::string& server) {
 /// A server that stops after a disk error does the right thing.
 bool had_disk_error(const Record& record, const std::string& server, WorldTime since) {
   return std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
-    return fault.kind == "disk-error" && fault.to >= since &&
+    return fault.kind == FaultKindId::disk_error && fault.to >= since &&
            std::ranges::count(fault.targets, server) > 0;
   });
 }

@@ -83,6 +83,16 @@ std::vector<Probe> ChangedData::sql_databases() const {
   return probes;
 }
 
+std::map<std::string, bool> ChangedData::read_services() const {
+  std::map<std::string, bool> is_read;
+  for (const NodeGroup& service : deployment_.services) {
+    is_read[service.name] = service.stub || (service.kind != nullptr &&
+                                             is_any_of(service.kind->protocol,
+                                                       {"postgres", "mysql", "redis", "mongodb"}));
+  }
+  return is_read;
+}
+
 Task<Result<void>> ChangedData::begin(Env& env, std::size_t skipped_ids) {
   const std::vector<Probe> databases = sql_databases();
   for (Probe probe : databases) {

@@ -2,6 +2,7 @@
 // Reads what a directed run has changed. Triggers note the changed rows and the events name the
 // changed keys, so no table is scanned.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,8 @@ class ChangedData {
   Task<Result<void>> begin(Env& env, std::size_t skipped_ids);
   /// The rows, the keys, the calls to stubs, and the responses.
   Task<Result<std::vector<DataItem>>> read(Env& env);
+  /// See UnitLog::is_read.
+  std::map<std::string, bool> read_services() const;
 
  private:
   std::vector<Probe> sql_databases() const;

@@ -69,6 +69,7 @@ Conductor::Conductor(Order order, const Guests::Host& host, const Deployment& de
       events_(events),
       data_(data) {
   for (const OrderedUnit& unit : order_.units) log_.units.push_back({unit, unit.node});
+  log_.is_read = data_.read_services();
   load_.direct(order_.units);
 }
 

@@ -3,6 +3,7 @@
 #include <ranges>
 #include <set>
 
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "core/row_stores.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
@@ -164,8 +165,8 @@ void explain_renewals(const Investigation& run, const Belief& hold, WorldTime un
   if (own.empty() && !others_renew) return;
   const bool has_failed = !own.empty() && own.back()->result.is_error();
   const bool was_held_up = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
-    return fault.kind != "sigterm" && fault.kind != "connection-reset" && fault.from <= until &&
-           fault.to >= hold.from && !run.blame.is_cleared(fault);
+    return fault.kind != FaultKindId::sigterm && fault.kind != FaultKindId::connection_reset &&
+           fault.from <= until && fault.to >= hold.from && !run.blame.is_cleared(fault);
   });
   if (!has_failed && was_held_up) return;
   cause.mechanism = has_failed ? Mechanism::renewal_failed : Mechanism::renewal_stopped;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/servers.hpp"
@@ -47,11 +48,13 @@ const Belief* hold_within(const Moment& moment, const Record& record) {
 
 /// Returns a name for the kind of fault that is short enough for a lane.
 std::string_view fault_label(std::string_view kind) {
-  if (kind.starts_with("clock")) return "clock";
-  if (kind == "gc-pause") return "pause";
-  if (kind == "power-loss" || kind == "state-loss") return "crash";
-  return kind == "partition" || kind == "crash" || kind == "delay" || kind == "loss" ? kind
-                                                                                     : "fault";
+  if (changes_clock(kind)) return "clock";
+  if (kind == FaultKindId::gc_pause) return "pause";
+  if (kind == FaultKindId::power_loss || kind == FaultKindId::state_loss) return "crash";
+  return kind == FaultKindId::partition || kind == FaultKindId::crash ||
+                 kind == FaultKindId::delay || kind == FaultKindId::loss
+             ? kind
+             : "fault";
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/fault_kinds.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/picture/steps.hpp"
 
@@ -30,7 +31,7 @@ bool reaches_side(const Outcome& outcome, WorldTime at, const std::string& node,
   const std::vector<Fault>& planned = outcome.scenario.faults;
   return std::ranges::any_of(side, [&](const std::string& server) {
     return std::ranges::none_of(outcome.record.faults, [&](const FaultSpan& fault) {
-      return fault.kind == "partition" && fault.from <= at && at < fault.to &&
+      return fault.kind == FaultKindId::partition && fault.from <= at && at < fault.to &&
              fault.fault < planned.size() &&
              separates(fault, planned[fault.fault].detail, node, server);
     });
@@ -60,7 +61,7 @@ std::vector<NetworkSide> network_split(const Outcome& outcome, const Moment& mom
   const Record& record = outcome.record;
   const bool has_partition = std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
     const FaultSpan* fault = event_of(step, record.faults);
-    return fault != nullptr && fault->kind == "partition";
+    return fault != nullptr && fault->kind == FaultKindId::partition;
   });
   if (!has_partition) return {};
   const std::vector<NetworkSide> servers = connected_servers(outcome, moment.to);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/fault_kinds.hpp"
 #include "core/violation.hpp"
 #include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/late_release.hpp"
@@ -88,7 +89,7 @@ class SentenceBuilder {
   }
 
   std::string describe_faults(const FaultSpan& fault) const {
-    const bool pause = fault.kind == "gc-pause" && moment_.who >= 0;
+    const bool pause = fault.kind == FaultKindId::gc_pause && moment_.who >= 0;
     if (!pause) return list_faults();
     std::string text = name_ + " is paused";
     if (fault.to != never) text += " for " + format_rounded(fault.to - fault.from);
@@ -109,7 +110,7 @@ class SentenceBuilder {
   /// partition.
   std::string list_faults() const {
     const auto is_other = [&](const FaultSpan& fault) {
-      return fault.kind != "partition" || fault.to <= moment_.to;
+      return fault.kind != FaultKindId::partition || fault.to <= moment_.to;
     };
     if (moment_.steps.size() > 1 && last_of(moment_, record_.faults, is_other) == nullptr) {
       const std::size_t sides = network_split(outcome_, moment_).size();

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-namespace lockstep::assess {
+namespace lockstep {
 
 class WorkerPool {
  public:
@@ -20,6 +20,7 @@ class WorkerPool {
   WorkerPool& operator=(const WorkerPool&) = delete;
   ~WorkerPool();
 
+  unsigned size() const { return workers_; }
   /// Starts the tasks from 0 to `count` - 1 in order, and waits for all. Rethrows an exception.
   void for_each(std::size_t count, const std::function<void(std::size_t)>& task);
 
@@ -36,4 +37,4 @@ class WorkerPool {
   std::vector<std::jthread> threads_;
 };
 
-}  // namespace lockstep::assess
+}  // namespace lockstep

@@ -1,10 +1,10 @@
-#include "harness/assess/worker_pool.hpp"
+#include "harness/worker_pool.hpp"
 
 #include <algorithm>
 #include <system_error>
 #include <utility>
 
-namespace lockstep::assess {
+namespace lockstep {
 
 WorkerPool::WorkerPool(unsigned workers)
     : workers_(workers > 0 ? workers : std::max(1U, std::thread::hardware_concurrency())),
@@ -45,4 +45,4 @@ void WorkerPool::work() {
   barrier_.arrive_and_wait();
 }
 
-}  // namespace lockstep::assess
+}  // namespace lockstep

@@ -1,0 +1,91 @@
+#include "harness/assess/status/comparison_gaps.hpp"
+
+#include <fmt/core.h>
+
+#include "formats/text/shell_word.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+std::string first_names_in(const std::set<std::string>& all) {
+  constexpr std::size_t most_names = 6;
+  std::vector<std::string> names(all.begin(), all.end());
+  if (names.size() > most_names) {
+    names.resize(most_names);
+    names.push_back(fmt::format("{} more", all.size() - most_names));
+  }
+  return reports::listed(names);
+}
+
+Gap uncompared_store(const std::set<std::string>& stores, bool is_only_check) {
+  return {GapKind::uncompared_store,
+          fmt::format("the requests write to {}, where Lockstep cannot compare the data",
+                      first_names_in(stores)),
+          fmt::format("{} If a race there is harmless, add --accept {}.",
+                      is_only_check ? "Check that data with an [[invariant]]."
+                                    : "Check that data with an [[invariant]], and leave out "
+                                      "--serializable.",
+                      shell_word(fmt::format("{}:{}", not_serializable_risk, *stores.begin())))};
+}
+
+void add_reasons_against_pass(const directed::OracleResult& result, bool is_only_check,
+                              std::vector<Gap>& gaps) {
+  if (!result.unread_stores.empty())
+    gaps.push_back(uncompared_store(result.unread_stores, is_only_check));
+  if (has_result(result)) return;
+  if (result.was_cut_short) {
+    gaps.push_back({GapKind::out_of_time,
+                    fmt::format("the test ended after {}, which is too early",
+                                reports::counted(result.compared, "interleaving")),
+                    "Give it more time with --budget, or test fewer loads at a time."});
+  } else {
+    gaps.push_back({GapKind::uncompared_requests,
+                    "the requests could not be compared with their serial orders",
+                    fmt::format("Fix this problem: {}.{}", result.obstacle,
+                                is_only_check ? " Or add an [[invariant]]." : "")});
+  }
+}
+
+}  // namespace
+
+bool lacks_only_a_check(const Outcome& run) {
+  return run.gave_up_because == GiveUpReason::nothing_to_check &&
+         !run.record.application.requests.empty();
+}
+
+bool needs_comparison(const Findings& findings) {
+  if (!findings.first_run || !findings.list.empty()) return false;
+  const bool lacks_rivals =
+      !findings.evidence.has_invariants && !findings.saw_contention && findings.obstacle.empty();
+  return lacks_rivals || lacks_only_a_check(*findings.first_run);
+}
+
+bool has_result(const directed::OracleResult& result) {
+  return result.failure || (result.obstacle.empty() && !result.was_cut_short);
+}
+
+std::vector<Gap> comparison_gaps(const directed::OracleResult& result,
+                                 const ComparisonScope& scope) {
+  std::vector<Gap> gaps;
+  add_reasons_against_pass(result, scope.is_only_check, gaps);
+  const auto list = [&](std::string name) {
+    gaps.push_back({GapKind::not_tested, std::move(name)});
+  };
+  if (!has_result(result)) list(overlapping_requests);
+  if (result.skipped > 0) {
+    list(fmt::format("{} of {}{}", reports::grouped(result.skipped),
+                     reports::counted(result.skipped + result.compared, "interleaving"),
+                     result.was_cut_short
+                         ? ""
+                         : " (they have three requests or unrelated ones, or gave no result)"));
+  }
+  if (scope.has_load_with_steps) list("the responses before the last step of a request");
+  if (!result.ignored.empty())
+    list(fmt::format("data that varies between serial runs ({})", first_names_in(result.ignored)));
+  for (const std::string& pattern : scope.accepted)
+    list(pattern + " (its differences are accepted)");
+  return gaps;
+}
+
+}  // namespace lockstep::assess

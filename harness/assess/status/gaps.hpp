@@ -1,0 +1,47 @@
+#pragma once
+// Decides what the search of a test has left open. Each stage of a test only appends its gaps, and
+// core/gap.hpp derives the status from them.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/gap.hpp"
+#include "harness/assess/plan/plan.hpp"
+#include "harness/assess/status/findings.hpp"
+
+namespace lockstep::assess {
+
+/// One word of --faults.
+struct RequestedFault {
+  std::string word;
+  FaultSelection selection;
+  std::string sweep_command{};  // that injects it at random
+};
+
+/// What a test was asked to do, and how its search ended.
+struct SearchScope {
+  bool is_program = false;
+  bool is_cluster = false;
+  bool is_shard = false;
+  bool is_quick = false;
+  bool has_only_saved_runs = false;
+  FaultSelection selection{};
+  std::vector<RequestedFault> faults{};
+  bool was_interrupted = false;
+  std::string more_time{};                          // the remedy if the time was too short
+  std::optional<InvariantResult> doubtful_check{};  // It failed in the control runs too.
+  /// The comparison with serial orders has run, and was the test's only check.
+  bool relies_on_comparison = false;
+  std::vector<std::string> omissions{};  // of the target's configuration, as noun phrases
+};
+
+/// The first reason why the search allows no pass. Later reasons would mostly follow from it.
+std::optional<Gap> missing_evidence(const Findings& findings, const SearchScope& scope);
+/// What the search did not try. These gaps are only listed.
+std::vector<Gap> untested_parts(const Plan& plan, const Findings& findings,
+                                const SearchScope& scope);
+/// Whether a run of this test could show that a saved finding is fixed.
+bool could_show_fix(const Findings& findings, const SearchScope& scope);
+
+}  // namespace lockstep::assess
