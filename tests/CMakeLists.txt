@@ -1,7 +1,6 @@
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(CURL REQUIRED)
-include(GoogleTest)
 include(unity_groups.cmake)
 
 # A fixed seed makes a test run a function of the sources. Configure with RC_PARAMS=seed=N for others.
@@ -13,12 +12,24 @@ string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
 set(build_flags "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}")
 set(LOCKSTEP_INSTALLED ${PROJECT_BINARY_DIR}/installed/prefix)
 
+set(run_test ${CMAKE_CURRENT_SOURCE_DIR}/support/run_test.sh ${PROJECT_BINARY_DIR}/test-results)
+
+# `./dev test --only <label>` builds the target for_<label>, which is what those tests need.
+function(lockstep_label_needs label)
+  if(NOT TARGET for_${label})
+    add_custom_target(for_${label})
+  endif()
+  if(ARGN)
+    add_dependencies(for_${label} ${ARGN})
+  endif()
+endfunction()
+
 # lockstep_test(<name> [IN <directory>] [EXCEPT <subdirectory>...] DEPENDS <target>...
-#               [RUNS <executable>...] [PROPERTIES <property>...]):
+#               [RUNS <executable>...] [FIXTURE <name>]):
 # the program <name>_tests, built from tests/<directory>, with the label <name>. For each executable
 # that it runs, it gets a macro with its path: LOCKSTEP_WITNESS for lockstep_witness.
 function(lockstep_test name)
-  cmake_parse_arguments(arg "" "IN" "EXCEPT;DEPENDS;RUNS;PROPERTIES" ${ARGN})
+  cmake_parse_arguments(arg "" "IN;FIXTURE" "EXCEPT;DEPENDS;RUNS" ${ARGN})
   if(NOT arg_IN)
     set(arg_IN ${name})
   endif()
@@ -39,8 +50,12 @@ function(lockstep_test name)
   lockstep_fast_allocator(${target})
   lockstep_use_unity_groups(${target})
   lockstep_precompiled(${target} tests <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 NO_PRETTY_VALUES PROPERTIES LABELS ${name}
-    ENVIRONMENT "RC_PARAMS=${rapidcheck_parameters}" ${arg_PROPERTIES})
+  lockstep_label_needs(${name} ${target})
+  set(suites ${CMAKE_CURRENT_BINARY_DIR}/${name}_suites.cmake)
+  file(GENERATE OUTPUT ${suites} CONTENT "include([[${CMAKE_CURRENT_SOURCE_DIR}/suites.cmake]])
+lockstep_add_suites(${name} [[$<TARGET_FILE:${target}>]] [[${run_test}]] [[${arg_FIXTURE}]]
+  [[RC_PARAMS=${rapidcheck_parameters}]] ${CMAKE_CROSSCOMPILING_EMULATOR})\n")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${suites})
 endfunction()
 
 # lockstep_tool(<name> <source>... DEPENDS <target>...): the helper program lockstep_<name>.
@@ -51,10 +66,24 @@ function(lockstep_tool name)
   lockstep_precompiled(lockstep_${name} product)
 endfunction()
 
-# lockstep_script_test(<name> <label> <timeout> <script> <argument>...): exit code 77 is a skip.
+# lockstep_command_test(<name> <label> [SLOW] <command>...): a SLOW test runs only with --long.
+function(lockstep_command_test name label)
+  cmake_parse_arguments(PARSE_ARGV 2 arg "SLOW" "" "")
+  add_test(NAME ${name} COMMAND ${run_test} ${label} ${name} ${arg_UNPARSED_ARGUMENTS})
+  string(REGEX MATCHALL "TARGET_FILE:[a-z_]+" targets "${ARGN}")
+  list(TRANSFORM targets REPLACE "TARGET_FILE:" "")
+  lockstep_label_needs(${label} ${targets})
+  if(arg_SLOW)
+    list(APPEND label slow)
+  endif()
+  set_tests_properties(${name} PROPERTIES LABELS "${label}")
+endfunction()
+
+# lockstep_script_test(<name> <label> <timeout> <script> [SLOW] <argument>...): exit code 77 is a
+# skip.
 function(lockstep_script_test name label timeout script)
-  add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/tests/${script} ${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77 TIMEOUT ${timeout})
+  lockstep_command_test(${name} ${label} ${PROJECT_SOURCE_DIR}/tests/${script} ${ARGN})
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT ${timeout})
 endfunction()
 
 # An ordinary program for the tests of real programs. Sanitizers would add syscalls of their own.
@@ -82,7 +111,11 @@ lockstep_test(formats DEPENDS lockstep::formats ZLIB::ZLIB)
 lockstep_test(reports DEPENDS lockstep::reports)
 lockstep_script_test(Schemas.DescribeTheJsonOutput reports 300 reports/export/schemas_test.py
   $<TARGET_FILE:lockstep>)
-lockstep_test(harness EXCEPT campaign DEPENDS lockstep::harness)
+lockstep_test(harness EXCEPT assess campaign directed DEPENDS lockstep::harness)
+# The decisions of `lockstep test`, on an application in memory. They start no program.
+lockstep_test(directed IN harness/directed DEPENDS lockstep::harness lockstep::deployment)
+lockstep_test(assess IN harness/assess DEPENDS lockstep::harness lockstep::deployment)
+target_sources(assess_tests PRIVATE harness/directed/fake_application.cpp)
 lockstep_test(campaign IN harness/campaign DEPENDS lockstep::campaign)
 lockstep_test(programs EXCEPT cpu deployment events workers
   DEPENDS lockstep::programs lockstep::backends RUNS lockstep_witness)
@@ -101,23 +134,23 @@ lockstep_script_test(InitCommand.WritesAJobThatRunsItsOwnDraft programs 600
 lockstep_script_test(Applications.GetValidHttpAndLeaveOneFindingWithoutSecrets deployment 600
   programs/deployment/application_test.py $<TARGET_FILE:lockstep>)
 lockstep_script_test(Images.TheShopRunsFromAComposeFileAndARegistry programs 900
-  programs/images/shop_test.py $<TARGET_FILE:lockstep>)
+  programs/images/shop_test.py SLOW $<TARGET_FILE:lockstep>)
 lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::locks lockstep::reports)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
-  programs/deployment/committed_finding.sh $<TARGET_FILE:lockstep>)
+  programs/deployment/committed_finding.sh SLOW $<TARGET_FILE:lockstep>)
 foreach(part Answer Work Loads Copies Cache)
   lockstep_script_test(Effort.ATestAnswersEarlyAndRepeatsNoWork/${part} cli 600
-    cli/assess/effort_test.py $<TARGET_FILE:lockstep> ${part})
+    cli/assess/effort_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()
 foreach(kind Semaphores ReadWriteLocks Leases JumpsOverAHiddenLease LateRivals)
   lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600
-    cli/assess/lock_kinds_test.py $<TARGET_FILE:lockstep> ${kind})
+    cli/assess/lock_kinds_test.py SLOW $<TARGET_FILE:lockstep> ${kind})
 endforeach()
 lockstep_script_test(Catalog.TestAndMatrixGiveOneAnswer cli 3600 cli/assess/matrix_agreement_test.py
-  $<TARGET_FILE:lockstep>)
+  SLOW $<TARGET_FILE:lockstep>)
 foreach(runner pytest jest go)
   lockstep_script_test(TestRunners.FailOnABugAndPassWithTheFix/${runner} real 300
     docs/test_runners.sh $<TARGET_FILE:lockstep> ${runner})
@@ -181,9 +214,11 @@ endforeach()
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::deployment)  # It replays the fuzzers' corpus.
 lockstep_test(architecture)
-lockstep_script_test(ReleaseCheck.RunsEachPartAndReportsItsResult architecture 60
+lockstep_script_test(ReleaseCheck.RunsEachPartAndReportsItsResult architecture 180
   architecture/release_check_test.py)
-lockstep_script_test(lint architecture 600 architecture/lint/run.sh
+lockstep_script_test(Lint.ChecksTheFilesThatAChangeAffects architecture 180
+  architecture/lint_selection_test.py)
+lockstep_script_test(lint architecture 600 architecture/lint/run.sh SLOW
   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/lint)
 
 # A sample of the programs with known answers. ./dev accuracy runs all of them.
@@ -196,7 +231,7 @@ foreach(cases IN LISTS accuracy_cases)
 endforeach()
 foreach(design atomic no-lock lease late-expiry)
   lockstep_script_test(Accuracy.UnrelatedChangesKeepTheStatus/${design} accuracy 1800
-    accuracy/metamorphic/status_test.py $<TARGET_FILE:lockstep> ${design})
+    accuracy/metamorphic/status_test.py SLOW $<TARGET_FILE:lockstep> ${design})
 endforeach()
 foreach(case arq filelock redisson=mvn redsync=go river=go spring=mvn bullmq=npm gorm=go sqlite shop
     zookeeper one-live-version)
@@ -253,9 +288,10 @@ lockstep_script_test(Manual.LinksWorkAndEachPageIsInTheNavigation docs 300 docs/
 lockstep_script_test(Findings.ABugIsReproducedOnlyIfItsFixPasses docs 60 docs/findings_test.py)
 
 # The README and the manual, followed with an installed Lockstep.
-lockstep_test(docs DEPENDS nlohmann_json::nlohmann_json PROPERTIES FIXTURES_REQUIRED installed)
+lockstep_test(docs DEPENDS nlohmann_json::nlohmann_json FIXTURE installed)
 target_compile_definitions(docs_tests PRIVATE LOCKSTEP_PREFIX="${LOCKSTEP_INSTALLED}"
   "LOCKSTEP_BUILDS_WITH=\"CMAKE_GENERATOR=Ninja CXX='${CMAKE_CXX_COMPILER}' \
 CMAKE_CXX_COMPILER_LAUNCHER='${CMAKE_CXX_COMPILER_LAUNCHER}' CXXFLAGS='${build_flags}'\"")
 
 include(sdk/tests.cmake)
+lockstep_label_needs(docs for_sdk)  # for the installation

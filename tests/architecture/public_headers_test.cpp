@@ -1,6 +1,7 @@
 // What other people's projects include: one namespace, macros of one name, and nothing private.
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <iterator>
 #include <regex>
 #include <sstream>
@@ -48,9 +49,11 @@ TEST(PublicHeaders, LeadToNothingPrivate) {
 }
 
 TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
-  std::istringstream interface(read_file(root + "tests/released/8b5370c/interface.txt") +
-                               read_file(root + "tests/released/813cb53/interface.txt") +
-                               read_file(root + "tests/released/0cb506f/interface.txt"));
+  std::stringstream interface;
+  for (const auto& release : std::filesystem::directory_iterator(root + "tests/released")) {
+    const std::filesystem::path list = release.path() / "interface.txt";
+    if (std::filesystem::exists(list)) interface << read_file(list);
+  }
   constexpr std::string_view prefix = "header lockstep/";
   const Names listed = listed_headers();
   std::size_t count = 0;

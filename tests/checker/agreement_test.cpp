@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "tests/checker/worlds.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -21,7 +22,7 @@ using tests::WorldHistory;
 
 std::uint64_t histories() {
   const char* asked = std::getenv("LOCKSTEP_HISTORIES");
-  return asked == nullptr ? 3000 : std::strtoull(asked, nullptr, 10);
+  return asked == nullptr ? tests::sample_of(1000, 3000) : std::strtoull(asked, nullptr, 10);
 }
 
 /// Two neighbours change places, where the result is still a history.

@@ -123,7 +123,7 @@ bool in_turn(const Operations& all, bool fenced) {
   return true;
 }
 
-TEST(OrderCycle, IsThereExactlyWhenOwnersInTurnCannotBeOrdered) {
+TEST(OrderCycle, SLOW_IsThereExactlyWhenOwnersInTurnCannotBeOrdered) {
   std::map<std::string, int> violated;
   for (const World& world : tests::all_worlds()) {
     const bool fenced = world.model == "fenced-mutex";

@@ -75,7 +75,7 @@ void each_is(const char* folder, Status expected) {
 TEST(Recorded, GoodCasRegistersAreLinearizable) {
   each_is("good", Status::holds);
 }
-TEST(Recorded, BadCasRegistersAreNot) {
+TEST(Recorded, SLOW_BadCasRegistersAreNot) {
   each_is("bad", Status::violated);
 }
 

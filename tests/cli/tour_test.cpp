@@ -76,7 +76,7 @@ TEST(List, JsonNamesDefaults) {
   EXPECT_THAT(lockstep_with({"list", "locks", "--json"}).out, HasSubstr("\"default\": "));
 }
 
-TEST(Doctor, RunsEveryLockTwiceAndSaysSo) {
+TEST(Doctor, SLOW_RunsEveryLockTwiceAndSaysSo) {
   const Ran ran = lockstep_with({"doctor"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(ran.out, HasSubstr("yes  deterministic runs"));

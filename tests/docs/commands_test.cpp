@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
 #include <set>
 
 #include "tests/docs/command_runner.hpp"
@@ -23,8 +22,10 @@ const std::string released = "tests/released/";
 /// Commands with this prefix need a build in the source tree, so only their flags are checked.
 const std::string build_prefix = "build/release/";
 
+template <bool is_slow>
 bool has_steps(const std::string& page) {
-  return !steps_of(blocks_of(page)).empty();
+  const bool is_marked = page.find("\n<!-- slow test -->\n") != std::string::npos;
+  return is_marked == is_slow && !steps_of(blocks_of(page)).empty();
 }
 
 bool has_mentions(const std::string& page) {
@@ -74,18 +75,6 @@ void expect_suggestions_work(const std::string& output, const std::string& page,
   }
 }
 
-/// The output that these pages quote needs only a part of the plan. The long tests run all of it.
-std::string narrowed(const std::string& page, const std::string& command) {
-  static const std::map<std::string, std::string> faults_of_page{
-      {"docs/guide/your-application.md", "pause"},
-      {"docs/guide/your-lock-server.md", "power-loss"}};
-  const auto faults = faults_of_page.find(page);
-  const bool has_plan = command == "lockstep test" || command.starts_with("lockstep test ./");
-  if (faults == faults_of_page.end() || !has_plan || std::getenv("LOCKSTEP_LONG_TESTS") != nullptr)
-    return command;
-  return command + " --faults " + faults->second;
-}
-
 class Commands : public testing::TestWithParam<std::string> {};
 
 TEST_P(Commands, RunAsDocumented) {
@@ -115,7 +104,7 @@ TEST_P(Commands, RunAsDocumented) {
       // It needs the published libraries, so tests/cli/libraries/ runs it.
       EXPECT_EQ(check_lockstep_usage(step.command), "");
     } else if (!needs_other_machines(step.command)) {
-      const Said result = runner.run(limit_runs(narrowed(GetParam(), step.command)));
+      const Said result = runner.run(limit_runs(step.command));
       const std::string announced = "exit code " + std::to_string(result.code);
       ASSERT_TRUE(is_acceptable_exit(step.command, result.code) ||
                   step.command.find(announced) != std::string::npos)
@@ -146,7 +135,10 @@ TEST(Released, AMissingOrRetypedFieldIsReported) {
               testing::ElementsAre(".a[].c: string"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Pages, Commands, testing::ValuesIn(pages_where(has_steps)), test_name);
+INSTANTIATE_TEST_SUITE_P(Pages, Commands, testing::ValuesIn(pages_where(has_steps<false>)),
+                         test_name);
+INSTANTIATE_TEST_SUITE_P(SLOW_Pages, Commands, testing::ValuesIn(pages_where(has_steps<true>)),
+                         test_name);
 
 class Mentions : public testing::TestWithParam<std::string> {};
 

@@ -78,13 +78,13 @@ Readings readings_of_sleepers(bool asks) {
   return readings;
 }
 
-TEST(Document, IsTornUnderAReaderThatSleepsLongerThanItsSession) {
+TEST(Document, SLOW_IsTornUnderAReaderThatSleepsLongerThanItsSession) {
   const Readings readings = readings_of_sleepers(false);
   EXPECT_GT(readings.torn, 0);
   EXPECT_GT(readings.met_a_writer, 0);
 }
 
-TEST(Document, IsWholeForAReaderThatAsksBeforeItReadsOn) {
+TEST(Document, SLOW_IsWholeForAReaderThatAsksBeforeItReadsOn) {
   EXPECT_EQ(readings_of_sleepers(true).torn, 0);
 }
 

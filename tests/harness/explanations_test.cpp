@@ -50,7 +50,7 @@ TEST(Explanations, EachWrongVariantHasOne) {
   }
 }
 
-TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
+TEST(Explanations, SLOW_NameTheAssumptionAndTheEventThatTheVerdictsState) {
   for (const ExpectedRow& row : expected_verdicts()) {
     if (row.explained.fault.empty()) continue;
     SCOPED_TRACE(
@@ -71,7 +71,7 @@ TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
 
 /// Every cell that expects a violation, in a few universes each: whatever breaks there, its story
 /// is true, and says why.
-TEST(Explanations, AreTrueOfWhateverBreaks) {
+TEST(Explanations, SLOW_AreTrueOfWhateverBreaks) {
   constexpr std::uint64_t universes = 1;
   std::size_t told = 0;
   for (const ExpectedRow& row : expected_verdicts()) {

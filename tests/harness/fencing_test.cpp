@@ -26,7 +26,7 @@ TEST(Fencing, WithoutItAStaleWriteLosesAnUpdate) {
   EXPECT_GT(count_of(result, "no-lost-update").violated, 100u);
 }
 
-TEST(Fencing, OfWritesAloneStillLosesOneBetweenTheNewHoldersReadAndWrite) {
+TEST(Fencing, SLOW_OfWritesAloneStillLosesOneBetweenTheNewHoldersReadAndWrite) {
   const SweepResult result = pauses_under(ResourcePolicy::fence_writes);
   EXPECT_GT(count_of(result, "no-lost-update").violated, 0u);
   EXPECT_LT(count_of(result, "no-lost-update").violated, 100u) << "most stale writes are refused";
@@ -39,7 +39,7 @@ TEST(Fencing, OfReadsAndWritesNeverLosesOneThoughTwoBelieve) {
   EXPECT_EQ(count_of(result, "fenced-safety").violated, 0u);
 }
 
-TEST(Fencing, IsNotNeededWhereVersionsAreComparedOrTheLockGuardsItsOwnStore) {
+TEST(Fencing, SLOW_IsNotNeededWhereVersionsAreComparedOrTheLockGuardsItsOwnStore) {
   for (const ResourcePolicy policy :
        {ResourcePolicy::compare_version, ResourcePolicy::same_store}) {
     const SweepResult result = pauses_under(policy);

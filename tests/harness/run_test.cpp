@@ -10,6 +10,7 @@
 #include "harness/draw.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "nemesis/fault_kind.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -79,7 +80,7 @@ TEST_P(EveryLock, RunsTwiceTheSame) {
   DrawOptions options;
   options.base = small(GetParam());
   for (const FaultKind& kind : all_fault_kinds()) options.faults.emplace_back(kind.name);
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::sample_of(1, 10); ++seed) {
     const Scenario scenario = draw(options, seed);
     const Outcome first = run(scenario);
     EXPECT_EQ(first.failure, "");

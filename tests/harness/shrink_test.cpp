@@ -64,11 +64,12 @@ INSTANTIATE_TEST_SUITE_P(Zoo, Shrinks,
                                          Bug{"redis-setpx", "W"}, Bug{"redis-setpx-del", "G"},
                                          Bug{"redis-setpx-lease-wall", "Jc"},
                                          Bug{"redis-getset-ts", "Jc"}, Bug{"redis-watchdog", "G"},
-                                         Bug{"redis-setpx-pid", "W"}, Bug{"redis-failover", "Fo"},
+                                         Bug{"redis-setpx-pid", "W"},
                                          Bug{"redlock", "G"}, Bug{"redlock-minority", "0"},
                                          Bug{"pg-session", "Ps"}, Bug{"row-ttl-clienttime", "Jc"},
                                          Bug{"k8s-lease", "G"}, Bug{"dynamodb-no-check", "G"},
                                          Bug{"zk-ephemeral", "G"}));
+INSTANTIATE_TEST_SUITE_P(SLOW_Zoo, Shrinks, testing::Values(Bug{"redis-failover", "Fo"}));
 
 /// Two holders take two clients: a long hunt for a run of one would be most of the work.
 TEST(Shrink, SpendsLittleOnTryingOneClient) {
@@ -84,7 +85,7 @@ Scenario of_three_clients() {
                         ResourcePolicy::none, 5);
 }
 
-TEST(Shrink, HuntsAfreshWhereSingleStepsLeaveMoreThanTwoClients) {
+TEST(Shrink, SLOW_HuntsAfreshWhereSingleStepsLeaveMoreThanTwoClients) {
   const ShrinkOptions single_steps{.property = "belief-exclusion", .events_afresh = 0};
   const auto stuck = shrink(of_three_clients(), single_steps);
   const auto shrunk = shrink(of_three_clients(), {.property = "belief-exclusion"});
@@ -97,7 +98,7 @@ TEST(Shrink, HuntsAfreshWhereSingleStepsLeaveMoreThanTwoClients) {
   EXPECT_EQ(pattern_in(shrunk->scenario, shrunk->property), shrunk->pattern);
 }
 
-TEST(Shrink, HuntsAfreshInTheSameWayEveryTime) {
+TEST(Shrink, SLOW_HuntsAfreshInTheSameWayEveryTime) {
   const ShrinkOptions options{.property = "belief-exclusion"};
   EXPECT_EQ(shrink(of_three_clients(), options)->scenario,
             shrink(of_three_clients(), options)->scenario);
@@ -116,9 +117,9 @@ TEST_P(RareOfTwo, BecomesOneOfTwoAllTheSame) {
   EXPECT_EQ(pattern_in(shrunk->scenario, shrunk->property), shrunk->pattern);
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, RareOfTwo, testing::Values(10, 49));
+INSTANTIATE_TEST_SUITE_P(SLOW_Seeds, RareOfTwo, testing::Values(10, 49));
 
-TEST(Shrink, JoinsFaultsOfWhichNoneCanGo) {
+TEST(Shrink, SLOW_JoinsFaultsOfWhichNoneCanGo) {
   const Scenario found = aimed_scenario(*find_backend("raft-single-server-change"),
                                         *find_fault_class("Fo"), ResourcePolicy::none, 30);
   const auto shrunk =

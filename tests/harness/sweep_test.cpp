@@ -60,7 +60,7 @@ TEST(Sweep, CountsTheHoldsUpToTheFirstViolationOfEachRun) {
     EXPECT_EQ(count.tried, expected[name]) << name;
 }
 
-TEST(Sweep, TheChanceOfAHoldDoesNotFallAsRunsGrowLonger) {
+TEST(Sweep, SLOW_TheChanceOfAHoldDoesNotFallAsRunsGrowLonger) {
   DrawOptions drawn;
   fill_defaults(drawn.base);
   drawn.faults = {"gc-pause"};
@@ -91,7 +91,7 @@ TEST(Sweep, AnUndecidedRunTriesNoHold) {
   EXPECT_EQ(count.tried, 0u);
 }
 
-TEST(Sweep, APromiseIsBrokenOnlyByARunThatMadeIt) {
+TEST(Sweep, SLOW_APromiseIsBrokenOnlyByARunThatMadeIt) {
   DrawOptions drawn;
   drawn.base.lock = "redis-watchdog";  // promises effects while nothing strikes, and only then
   drawn.base.duration = 30s;

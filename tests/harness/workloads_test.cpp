@@ -7,6 +7,7 @@
 
 #include "backends/backend.hpp"
 #include "harness/run.hpp"
+#include "tests/support/sample.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
@@ -53,7 +54,7 @@ TEST_P(EveryWorkload, KeepsItsInvariantUnderACorrectLockAndEveryPolicyWhileAllIs
   for (const ResourcePolicy policy :
        {ResourcePolicy::none, ResourcePolicy::fence_writes, ResourcePolicy::fence_all,
         ResourcePolicy::compare_version, ResourcePolicy::same_store}) {
-    for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    for (std::uint64_t seed = 1; seed <= tests::sample_of(1, 5); ++seed) {
       Scenario scenario = scenario_of("redis-fence-atomic", GetParam().workload, seed);
       if (!GetParam().setting.empty()) {
         scenario.workload_settings.put(GetParam().setting, GetParam().word);
@@ -68,7 +69,7 @@ TEST_P(EveryWorkload, KeepsItsInvariantUnderACorrectLockAndEveryPolicyWhileAllIs
 }
 
 TEST_P(EveryWorkload, IsSafeUnderPausesWhereTheResourceChecksTokensOfReadsAndWrites) {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::sample_of(4, 10); ++seed) {
     Scenario scenario = scenario_of("redis-fence-atomic", GetParam().workload, seed);
     if (!GetParam().setting.empty()) {
       scenario.workload_settings.put(GetParam().setting, GetParam().word);

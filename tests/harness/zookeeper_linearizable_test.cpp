@@ -141,7 +141,7 @@ TEST(ZooKeeperLinearizable, AreWritesAndReadsAfterASyncUnderFaults) {
   EXPECT_GT(answered, 4000u);
 }
 
-TEST(ZooKeeperLinearizable, AreNotReadsWithoutASync) {
+TEST(ZooKeeperLinearizable, SLOW_AreNotReadsWithoutASync) {
   std::size_t answered = 0;
   int violated = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {

@@ -1,3 +1,4 @@
+#include "core/fault_kinds.hpp"
 #include "nemesis/fault_kind.hpp"
 
 #include <gmock/gmock.h>
@@ -130,6 +131,12 @@ TEST(Nemesis, AFaultAimedAtAStepFallsBeforeWhatComesNext) {
   world.run_until(WorldTime{} + 10s);
   EXPECT_EQ(steps, 2);
   EXPECT_EQ(world.find("client-1")->state(), sim::NodeState::process_dead);
+}
+
+TEST(FaultKindIds, NameKindsThatExist) {
+  for (const std::string_view name : fault_kind_names) EXPECT_NE(find_fault_kind(name), nullptr);
+  EXPECT_TRUE("gc-pause" == FaultKindId::gc_pause);
+  EXPECT_TRUE("sigterm" == FaultKindId::sigterm);
 }
 
 }  // namespace

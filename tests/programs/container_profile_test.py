@@ -14,6 +14,9 @@ from pathlib import Path
 
 from images.image_builder import busybox, save_image
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from slow import slow  # noqa: E402
+
 SOURCE = Path(__file__).resolve().parents[2]
 PROFILE = json.loads((SOURCE / "tools/container/seccomp.json").read_text())
 LOCKSTEP = os.path.abspath(sys.argv.pop(1))
@@ -122,6 +125,7 @@ class Profile(unittest.TestCase):
         output, _ = run_under(PROFILE, LOCKSTEP, "run", "pause.toml")
         self.assertRegex(output, r"(?s)\AFAIL .*<- \d+ updates? lost")
 
+    @slow
     def test_a_sweep_finishes_if_proc_is_masked(self):
         output, _ = run_under(PROFILE, LOCKSTEP, "sweep", "pause.toml", "--runs", "3", "-j", "1",
                               "--no-shrink", MASK_PROC="1")
@@ -131,6 +135,7 @@ class Profile(unittest.TestCase):
         facts, output = facts_under(PROFILE)
         self.assertEqual(facts, ALL_FACTS, output)
 
+    @slow
     def test_each_addition_to_dockers_default_is_needed(self):
         additions = [(index, name) for index, rule in enumerate(PROFILE["syscalls"])
                      if is_addition(rule) for name in rule["names"]]

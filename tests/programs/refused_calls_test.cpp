@@ -63,7 +63,7 @@ print(time.monotonic_ns() - before))";
   EXPECT_THAT(run_python(code), testing::ElementsAre("100"));  // the cost of a clock reading
 }
 
-TEST_F(RefusedCalls, RepeatingOneForeverIsUnknown) {
+TEST_F(RefusedCalls, SLOW_RepeatingOneForeverIsUnknown) {
   EXPECT_THAT(ending_of("while True: refused()"),
               testing::EndsWith("repeats io_uring_setup, which Lockstep refuses"));
 }

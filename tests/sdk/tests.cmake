@@ -27,25 +27,24 @@ add_dependencies(sdk_tests ${plugins})
 
 separate_arguments(plugin_flags UNIX_COMMAND "${build_flags}")
 lockstep_script_test(FirstLock.FailsInCiUntilTheGuidesFixIsApplied sdk 900 sdk/first_lock_test.py
-  $<TARGET_FILE:lockstep> ${CMAKE_CXX_COMPILER} ${plugin_flags} -I${PROJECT_SOURCE_DIR}
+  SLOW $<TARGET_FILE:lockstep> ${CMAKE_CXX_COMPILER} ${plugin_flags} -I${PROJECT_SOURCE_DIR}
   -I${PROJECT_SOURCE_DIR}/include -I${PROJECT_SOURCE_DIR}/sdk -I${PROJECT_BINARY_DIR}/generated)
 
-add_test(NAME CheckerAlone.IsInstalledAndUsedWithoutTheRest
-  COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DWORK=${CMAKE_BINARY_DIR}/checker_alone
-    "-DARCHIVES=$<TARGET_FILE:lockstep_core>;$<TARGET_FILE:lockstep_checker>"
+lockstep_command_test(CheckerAlone.IsInstalledAndUsedWithoutTheRest sdk
+  ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DWORK=${CMAKE_BINARY_DIR}/checker_alone
+    "-DARCHIVES=$<TARGET_FILE:lockstep_core>$<SEMICOLON>$<TARGET_FILE:lockstep_checker>"
     -DCOMPILER=${CMAKE_CXX_COMPILER} "-DFLAGS=${build_flags}"
     -P ${CMAKE_CURRENT_LIST_DIR}/checker_alone/install_and_use.cmake)
-set_tests_properties(CheckerAlone.IsInstalledAndUsedWithoutTheRest PROPERTIES LABELS sdk)
 
 # Installs Lockstep once, for all tests that use an installation.
-add_test(NAME Installed COMMAND ${CMAKE_COMMAND} -DBUILD=${CMAKE_BINARY_DIR}
+lockstep_command_test(Installed sdk ${CMAKE_COMMAND} -DBUILD=${CMAKE_BINARY_DIR}
   -DPREFIX=${LOCKSTEP_INSTALLED} -P ${CMAKE_CURRENT_LIST_DIR}/install.cmake)
-set_tests_properties(Installed PROPERTIES LABELS sdk FIXTURES_SETUP installed)
+set_tests_properties(Installed PROPERTIES FIXTURES_SETUP installed)
 
 lockstep_script_test(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout sdk 600
   packages/shipped_files.sh ${LOCKSTEP_INSTALLED})
 lockstep_script_test(Installed.HasTheInterfaceOfEachRelease sdk 300 sdk/released_interfaces.sh
-  ${LOCKSTEP_INSTALLED} ${PROJECT_SOURCE_DIR}/../shared/released/interface.py)
+  ${LOCKSTEP_INSTALLED})
 set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout
   Installed.HasTheInterfaceOfEachRelease PROPERTIES FIXTURES_REQUIRED installed)
 
@@ -53,48 +52,43 @@ set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout
 file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt
   ${CMAKE_SOURCE_DIR}/tests/released/*/projects/*/CMakeLists.txt)
 list(TRANSFORM projects REPLACE "/CMakeLists.txt$" "")
-function(lockstep_install_test name projects)
-  add_test(NAME Installed.${name}
-    COMMAND ${CMAKE_COMMAND} -DPREFIX=${LOCKSTEP_INSTALLED} -DWORK=${CMAKE_BINARY_DIR}/installed/${name}
+function(lockstep_install_test name label projects)
+  list(JOIN projects $<SEMICOLON> projects)  # It stays one argument.
+  lockstep_command_test(Installed.${name} ${label} ${ARGN}
+    ${CMAKE_COMMAND} -DPREFIX=${LOCKSTEP_INSTALLED} -DWORK=${CMAKE_BINARY_DIR}/installed/${name}
       -DCOMPILER=${CMAKE_CXX_COMPILER} -DLAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}
       "-DFLAGS=${build_flags}" "-DPROJECTS=${projects}"
       -P ${CMAKE_CURRENT_LIST_DIR}/build_and_use.cmake)
-  set_tests_properties(Installed.${name} PROPERTIES LABELS sdk FIXTURES_REQUIRED installed)
+  set_tests_properties(Installed.${name} PROPERTIES FIXTURES_REQUIRED installed)
 endfunction()
-lockstep_install_test(ProjectsOfTodayAndOfEachReleaseAreBuiltAndHold
+lockstep_install_test(ProjectsOfTodayAndOfEachReleaseAreBuiltAndHold sdk
   "new:lock my-lock --on redis;${projects}")
 foreach(kind workload fault model)
   list(APPEND kinds "new:${kind} mine-${kind}")
 endforeach()
-lockstep_install_test(NewPlugInsOfOtherKindsAreBuilt "${kinds}")
+lockstep_install_test(NewPlugInsOfOtherKindsAreBuilt real "${kinds}")
 foreach(ground zookeeper etcd sql raft own-server)
   list(APPEND grounds "new:lock mine-on-${ground} --on ${ground}")
 endforeach()
-lockstep_install_test(ANewLockOnEachOtherGroundIsBuiltAndTested "${grounds}")
-set_tests_properties(Installed.NewPlugInsOfOtherKindsAreBuilt
-  Installed.ANewLockOnEachOtherGroundIsBuiltAndTested PROPERTIES LABELS real)
+lockstep_install_test(ANewLockOnEachOtherGroundIsBuiltAndTested real "${grounds}")
 
 # Builds the API reference, if Doxygen is installed.
-add_test(NAME Reference.IsMadeWithoutAWarning
-  COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DOUTPUT=${CMAKE_BINARY_DIR}/reference
+lockstep_command_test(Reference.IsMadeWithoutAWarning real
+  ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DOUTPUT=${CMAKE_BINARY_DIR}/reference
     -P ${CMAKE_SOURCE_DIR}/docs/reference/reference.cmake)
-set_tests_properties(Reference.IsMadeWithoutAWarning PROPERTIES LABELS real
+set_tests_properties(Reference.IsMadeWithoutAWarning PROPERTIES
   SKIP_REGULAR_EXPRESSION "this needs doxygen")
 
 # The Debian packages in a clean root: as root, with debootstrap and a network.
-add_test(NAME Package.InstallsWorksAndLeavesNothing
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/deb.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(Package.InstallsWorksAndLeavesNothing PROPERTIES LABELS real
-  SKIP_RETURN_CODE 77)
+lockstep_script_test(Package.InstallsWorksAndLeavesNothing real 1200 packages/deb.sh
+  ${CMAKE_BINARY_DIR})
 
-add_test(NAME Package.ACrossBuildFindsThePackageOfEachLibrary
-  COMMAND ${CMAKE_COMMAND} -DCPACK_READELF_EXECUTABLE=${CMAKE_READELF}
+lockstep_command_test(Package.ACrossBuildFindsThePackageOfEachLibrary sdk
+  ${CMAKE_COMMAND} -DCPACK_READELF_EXECUTABLE=${CMAKE_READELF}
     -DCPACK_LOCKSTEP_PROGRAM=$<TARGET_FILE:lockstep>
     -P ${CMAKE_CURRENT_SOURCE_DIR}/packages/cross_dependencies_test.cmake)
-set_tests_properties(Package.ACrossBuildFindsThePackageOfEachLibrary PROPERTIES LABELS sdk
+set_tests_properties(Package.ACrossBuildFindsThePackageOfEachLibrary PROPERTIES
   SKIP_REGULAR_EXPRESSION "skipped: ")
 
 # Runs the steps of action.yml with a release in a local directory.
-add_test(NAME Action.TakesTheReleaseOrTellsWhatToBuild
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/action.sh)
-set_tests_properties(Action.TakesTheReleaseOrTellsWhatToBuild PROPERTIES LABELS sdk)
+lockstep_script_test(Action.TakesTheReleaseOrTellsWhatToBuild sdk 300 packages/action.sh)

@@ -4,12 +4,20 @@
 
 #include <cstdint>
 #include <cstdlib>
+#include <vector>
 
 namespace lockstep::tests {
 
 inline std::uint64_t sample_of(std::uint64_t usual, std::uint64_t in_long_tests) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no test changes the environment variable
   return std::getenv("LOCKSTEP_LONG_TESTS") == nullptr ? usual : in_long_tests;
+}
+
+/// The first `usual` values of a test's parameter, or all of them in the long tests.
+template <class Value>
+std::vector<Value> first_of(std::uint64_t usual, std::vector<Value> values) {
+  while (values.size() > sample_of(usual, values.size())) values.pop_back();
+  return values;
 }
 
 }  // namespace lockstep::tests

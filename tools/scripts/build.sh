@@ -94,16 +94,16 @@ do_run() {
 
 # run_tests <tree> <ctest argument...>: an unexpected skip fails in CI, and is only listed elsewhere.
 run_tests() {
-  local tree=$1 results=$1/test-results.xml status=0
+  local tree=$1 results=$1/test-results status=0
   # Each tree has its own scratch directory, so that two checkouts can be tested at once.
   export TEST_TMPDIR="$tree/scratch"
-  mkdir -p "$TEST_TMPDIR"
-  rm -f "$results"
-  ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 1200 \
-    --output-junit "$results" --test-output-size-passed 8192 "${@:2}" || status=$?
-  [[ ! -f $results ]] || "$root/tools/scripts/slowest_tests.py" "$results"
-  if [[ -f $results ]] && ! "$root/tools/scripts/skips.py" "$results" "$root/tests/expected_skips.txt"; then
-    [[ ${CI:-} != true ]] || status=1
+  rm -rf "$results"
+  mkdir -p "$TEST_TMPDIR" "$results"
+  ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 1200 --no-label-summary \
+    --output-junit "$results/ctest.junit" --test-output-size-passed 8192 "${@:2}" || status=$?
+  if [[ -f $results/ctest.junit ]]; then
+    "$root/tools/scripts/test_summary.py" "$results" "$root/tests/expected_skips.txt" ||
+      [[ ${CI:-} != true ]] || status=1
   fi
   return "$status"
 }
@@ -120,8 +120,18 @@ need_py_spy() {
     say "dev: py-spy cannot be installed, so its test is skipped"
 }
 
+test_labels() {
+  sed -n 's/^build for_\([a-z_]*\):.*/\1/p' "$root/build/$1/build.ninja" | sort | xargs
+}
+
+# A regular expression that matches exactly these words.
+any_of() {
+  local IFS='|'
+  printf '^(%s)$' "$*"
+}
+
 do_test() {
-  local preset=quick sets=(program tests) left_out=() choice=() label
+  local preset=quick sets=(program tests) left_out=() choice=() only=() label
   while [[ $# -gt 0 ]]; do
     case $1 in
       --real)
@@ -130,6 +140,7 @@ do_test() {
         ;;
       --browser) sets+=(browser) ;;
       --long) export LOCKSTEP_LONG_TESTS=1 ;;
+      --only) IFS=, read -ra only <<<"${2:-}" && shift ;;
       --update-golden) export LOCKSTEP_UPDATE=1 ;;
       --preset) preset=${2:-} && shift ;;
       --) shift && break ;;
@@ -144,16 +155,21 @@ do_test() {
   [[ ! " ${sets[*]} " =~ \ (browser|real)\  ]] || command -v npm >/dev/null || need npm
   need_py_spy
   configure "$preset" LOCKSTEP_TESTS=ON
-  compile "$preset"
+  for label in "${only[@]}"; do
+    grep -q "^build for_$label:" "$root/build/$preset/build.ninja" ||
+      die "unknown label \"$label\". Choose from: $(test_labels "$preset")" 64
+  done
+  compile "$preset" "${only[@]/#/for_}"
+  [[ ${#only[@]} == 0 ]] || choice=(-L "$(any_of "${only[@]}")")
+  [[ -n ${LOCKSTEP_LONG_TESTS:-}${LOCKSTEP_UPDATE:-} ]] || left_out+=(slow)
   for label in real browser; do
     [[ " ${sets[*]} " == *" $label "* ]] || left_out+=("$label")
   done
-  [[ ${#left_out[@]} == 0 ]] || choice=(-LE "^($(IFS='|' && echo "${left_out[*]}"))\$")
-  if [[ -z ${LOCKSTEP_LONG_TESTS:-}${LOCKSTEP_REAL_TESTS:-}${LOCKSTEP_UPDATE:-} ]]; then
-    choice+=(-E "^($(grep '^[^#]' "$root/tests/slow_tests.txt" | paste -sd'|'))\$")
-    left_out+=(long)
+  if [[ ${#left_out[@]} -gt 0 ]]; then
+    choice+=(-LE "$(any_of "${left_out[@]}")")
+    left_out=("${left_out[@]/slow/long}")
+    say "Some tests are excluded. To run them, add: ${left_out[*]/#/--}"
   fi
-  [[ ${#left_out[@]} == 0 ]] || say "Some tests are excluded. To run them, add: ${left_out[*]/#/--}"
   run_tests "$root/build/$preset" "${choice[@]}" "$@"
 }
 

@@ -92,7 +92,7 @@ Task<void> visitor_main(ServiceHistory& history, Env& env, std::int64_t number) 
   return visit(std::make_shared<Visitor>(history, env, number));
 }
 
-TEST(ChubbyHistory, IsLinearizableUnderFaultsWithCaches) {
+TEST(ChubbyHistory, SLOW_IsLinearizableUnderFaultsWithCaches) {
   std::size_t answered = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     ServiceHistory history("chubby", seed);

@@ -130,7 +130,7 @@ TEST(RaftServiceHistory, IsLinearizableWhileLeadersPause) {
   }
 }
 
-TEST(RaftServiceHistory, IsLinearizableWhenALeaderIsLateToNoticeThatItIsAlone) {
+TEST(RaftServiceHistory, SLOW_IsLinearizableWhenALeaderIsLateToNoticeThatItIsAlone) {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     ServiceHistory history("raft-lock", seed);
     history.run(visitors(), ServiceHistory::Trouble::slow_clock);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/backends/raft/safety_run.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep::raft {
 namespace {
@@ -32,12 +33,13 @@ TEST_P(RaftSafety, HoldsAfterEveryStepOfRandomRuns) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Tempers, RaftSafety,
-                         testing::Values(Temper::mixed, Temper::elections, Temper::changes,
-                                         Temper::clocks));
+                         testing::ValuesIn(tests::first_of<Temper>(
+                             1, {Temper::mixed, Temper::elections, Temper::changes,
+                                 Temper::clocks})));
 
 class RaftMistake : public testing::TestWithParam<NamedMistake> {};
 
-TEST_P(RaftMistake, IsCaught) {
+TEST_P(RaftMistake, SLOW_IsCaught) {
   for (std::uint64_t seed = 1; seed <= 6'000; ++seed) {
     SafetyOptions options;
     options.seed = seed;

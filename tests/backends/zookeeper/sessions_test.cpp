@@ -208,7 +208,7 @@ Task<void> read_and_watch(ClientPtr client, std::shared_ptr<Seen> seen) {
   }
 }
 
-RC_GTEST_PROP(ZooKeeperWatch, TellsAChangeBeforeAnyReplyThatShowsIt, ()) {
+RC_GTEST_PROP(ZooKeeperWatch, SLOW_TellsAChangeBeforeAnyReplyThatShowsIt, ()) {
   const auto seed = *rc::gen::inRange<std::uint64_t>(1, 1'000'000);
   Ensemble ensemble(seed);
   const auto where = *rc::gen::inRange<std::size_t>(0, 3);

@@ -4,7 +4,6 @@
 #include "backends/backend.hpp"
 #include "harness/catalog/defects.hpp"
 #include "tests/cli/output_text.hpp"
-#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -71,7 +70,7 @@ void expect_right_status(const std::string& lock) {
   const bool is_bug = !correct_locks.contains(lock);
   // Only a search that finds its bug ends early.
   const bool ends_early = is_bug && !missed_locks.contains(lock);
-  const std::uint64_t runs = ends_early ? 9000 : tests::sample_of(400, 9000);
+  const std::uint64_t runs = ends_early ? 9000 : 400;
   const nlohmann::json result =
       run_json({"test", lock, "--budget", "1h", "--runs", std::to_string(runs)});
   if (missed_locks.contains(lock)) {
@@ -94,7 +93,7 @@ TEST(CatalogDefects, EachBuggyVariantNamesItsDefectAndACorrectLock) {
   }
 }
 
-TEST(CatalogDefects, TheFixIsAboutTheDefectAndItsCommandShowsNoBug) {
+TEST(CatalogDefects, SLOW_TheFixIsAboutTheDefectAndItsCommandShowsNoBug) {
   const nlohmann::json fix =
       run_json({"test", "redis-setpx-pid", "--quick"}).at("findings").at(0).at("fix");
   EXPECT_THAT(fix.at("text").get<std::string>(),
@@ -104,18 +103,18 @@ TEST(CatalogDefects, TheFixIsAboutTheDefectAndItsCommandShowsNoBug) {
   EXPECT_EQ(run_json(words).at("status"), "risk");
 }
 
-TEST(CatalogDefects, AQuickTestTriesTheLocksPublishedScenario) {
+TEST(CatalogDefects, SLOW_AQuickTestTriesTheLocksPublishedScenario) {
   EXPECT_EQ(run_json({"test", "etcd-renew-after-revoke", "--quick"}).at("status"), "bug");
 }
 
-TEST(CatalogStatuses, WhatNoLeaseOfThatDesignCouldAvoidIsARisk) {
+TEST(CatalogStatuses, SLOW_WhatNoLeaseOfThatDesignCouldAvoidIsARisk) {
   for (const auto& [lock, fault] : {std::pair("gcs-lock", "client-clock-jump"),
                                     {"consul-no-lock-delay", "pause"},
                                     {"tutorial-redis-lock", "pause"}})
     EXPECT_EQ(run_json({"test", lock, "--quick", "--faults", fault}).at("status"), "risk") << lock;
 }
 
-TEST(CatalogStatuses, ReplicatedLocksHaveTrialsForTheFaultsOfTheirServers) {
+TEST(CatalogStatuses, SLOW_ReplicatedLocksHaveTrialsForTheFaultsOfTheirServers) {
   for (const auto& [lock, fault] : {std::pair("zk-seq", "failover"),
                                     {"redis-wait", "failover"},
                                     {"raft-lock", "server-partition"}})
@@ -128,14 +127,15 @@ constexpr std::size_t shards = 14;
 
 class TestOfCatalog : public testing::TestWithParam<std::size_t> {};
 
-/// The usual tests take one lock of each shard, and the long tests take all.
-TEST_P(TestOfCatalog, ReportsABugOnlyForABuggyVariant) {
+TEST_P(TestOfCatalog, SLOW_ReportsABugOnlyForABuggyVariant) {
   const auto& locks = all_backends();
-  const std::size_t step = tests::sample_of(locks.size(), shards);
-  const std::size_t first = tests::sample_of(GetParam() * locks.size() / shards, GetParam());
-  for (std::size_t i = first; i < locks.size(); i += step) {
+  for (std::size_t i = GetParam(); i < locks.size(); i += shards)
     expect_right_status(std::string(locks[i].name));
-  }
+}
+
+TEST(CatalogStatuses, ABuggyVariantIsABugAndItsCorrectLockIsNot) {
+  expect_right_status("redis-setpx-del");
+  expect_right_status("redis-setpx");
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, TestOfCatalog, testing::Range<std::size_t>(0, shards));

@@ -36,7 +36,7 @@ class TestCommand : public ScratchFolder {
   }
 };
 
-TEST_F(TestCommand, RedlockIsARiskThatFencingFixes) {
+TEST_F(TestCommand, SLOW_RedlockIsARiskThatFencingFixes) {
   const nlohmann::json result = run_json(test_of({"redlock"}));
   EXPECT_EQ(result.at("status"), "risk");
   const nlohmann::json& first = result.at("findings").at(0);
@@ -46,7 +46,7 @@ TEST_F(TestCommand, RedlockIsARiskThatFencingFixes) {
   EXPECT_EQ(first.at("fix").at("command"), "lockstep test zk-seq --resource fence-all");
 }
 
-TEST_F(TestCommand, AFencedLockHasNoRiskFromAPause) {
+TEST_F(TestCommand, SLOW_AFencedLockHasNoRiskFromAPause) {
   const Words args = test_of({"redis-fence-atomic", "--resource", "RP2", "--accept", "risks"});
   const nlohmann::json result = run_json(args);
   EXPECT_EQ(result.at("status"), "pass");
@@ -63,13 +63,13 @@ TEST_F(TestCommand, AcceptingOneRiskLeavesTheOthersOpen) {
   }
 }
 
-TEST_F(TestCommand, ThePauseRiskCanBeAcceptedAsGcPause) {
+TEST_F(TestCommand, SLOW_ThePauseRiskCanBeAcceptedAsGcPause) {
   const nlohmann::json result = run_json(test_of({"redis-setpx", "--accept", "gc-pause"}));
   EXPECT_EQ(result.at("findings").back().at("id"), "pause");
   EXPECT_EQ(result.at("findings").back().at("accepted"), true);
 }
 
-TEST_F(TestCommand, APartitionIsNotBlamedForALeaseThatLongWorkOutlasts) {
+TEST_F(TestCommand, SLOW_APartitionIsNotBlamedForALeaseThatLongWorkOutlasts) {
   EXPECT_THAT(ids_of(run_json(test_of({"redis-setpx"})), "risk"),
               testing::AllOf(Contains("long-work"), Not(Contains("partition"))));
   EXPECT_THAT(ids_of(run_json(test_of({"redis-watchdog"})), "risk"), Contains("partition"));
@@ -102,13 +102,13 @@ TEST_F(TestCommand, ABudgetThatAllowsNoRunIsUnknown) {
   EXPECT_THAT(result.at("remedy").get<std::string>(), HasSubstr("--budget"));
 }
 
-TEST_F(TestCommand, AFaultThatAScenariosSettingsRuleOutIsNotTestedAndNoBug) {
+TEST_F(TestCommand, SLOW_AFaultThatAScenariosSettingsRuleOutIsNotTestedAndNoBug) {
   const nlohmann::json result = run_json(test_of({"write-after-pause"}));
   EXPECT_EQ(result.at("status"), "risk");
   EXPECT_THAT(result.at("not_tested").dump(), HasSubstr("failover"));
 }
 
-TEST_F(TestCommand, ResultsOfDifferentTestsAreNotMerged) {
+TEST_F(TestCommand, SLOW_ResultsOfDifferentTestsAreNotMerged) {
   lockstep_with(test_of({"pg-xact", "--shard", "1/2", "-o", path("a")}));
   lockstep_with(test_of({"redlock", "--shard", "2/2", "-o", path("b")}));
   const Ran ran = lockstep_with({"merge", path("all"), path("a"), path("b")});
@@ -117,7 +117,7 @@ TEST_F(TestCommand, ResultsOfDifferentTestsAreNotMerged) {
   EXPECT_EQ(lockstep_with({"merge", path("a"), path("b")}).code, ExitCode::usage) << "a is a shard";
 }
 
-TEST_F(TestCommand, ShardsWithDifferentPlansAreNotMerged) {
+TEST_F(TestCommand, SLOW_ShardsWithDifferentPlansAreNotMerged) {
   for (const std::string shard : {"1", "2"}) {
     nlohmann::json result =
         run_json(test_of({"pg-xact", "--shard", shard + "/2", "-o", path(shard)}));
@@ -141,7 +141,7 @@ TEST_F(TestCommand, TheResultDoesNotDependOnTheNumberOfThreads) {
   EXPECT_EQ(one, three);
 }
 
-TEST_F(TestCommand, TheTerminalShowsTheAnswerFirst) {
+TEST_F(TestCommand, SLOW_TheTerminalShowsTheAnswerFirst) {
   for (const char* lock : {"redis-setpx", "redis-setpx-del", "pg-xact"}) {
     const Ran ran = lockstep_with(test_of({lock}));
     // The table of margins follows the answer.
@@ -174,7 +174,7 @@ TEST_F(TestCommand, JunitAndSarifFailOnlyForOpenFindings) {
   }
 }
 
-TEST_F(TestCommand, CiIsGreenWithAcceptedRisksAndRedForANewBug) {
+TEST_F(TestCommand, SLOW_CiIsGreenWithAcceptedRisksAndRedForANewBug) {
   const std::string fields = R"("mode": "test", "accept": ["risks"], "lock": )";
   const nlohmann::json green = run_json({"ci", checks_with(fields + R"("redis-setpx")")});
   EXPECT_THAT(field_of_each(green.at("checks"), "name"), Contains("job/risk/pause"));
@@ -194,7 +194,7 @@ TEST_F(TestCommand, CiRefusesFieldsOfTheOtherMode) {
   }
 }
 
-TEST(TestOfLockCauses, TheFirstFindingNamesTheFlawOfTheVariant) {
+TEST(TestOfLockCauses, SLOW_TheFirstFindingNamesTheFlawOfTheVariant) {
   for (const auto& [lock, cause] : {std::pair("redlock-setnx-extend", "re-created a lock"),
                                     std::pair("sem-zset-fair-2trip", "old rank"),
                                     std::pair("sem-permit-expirable", "clock jumped"),

@@ -19,7 +19,7 @@ class Margins : public ScratchFolder {
   }
 };
 
-TEST_F(Margins, APauseMayLastForTheLeaseLessTheWorkAndACrashBlocksForTheLease) {
+TEST_F(Margins, SLOW_APauseMayLastForTheLeaseLessTheWorkAndACrashBlocksForTheLease) {
   for (const int lease : {1, 5, 30}) {
     const nlohmann::json result = run_json({"test", project(std::to_string(lease) + "s")});
     EXPECT_NEAR(first_margin(result), lease - 0.4, (lease - 0.4) / 10);
@@ -27,7 +27,7 @@ TEST_F(Margins, APauseMayLastForTheLeaseLessTheWorkAndACrashBlocksForTheLease) {
   }
 }
 
-TEST_F(Margins, ThePrintedEntryPassesUntilTheLeaseShrinks) {
+TEST_F(Margins, SLOW_ThePrintedEntryPassesUntilTheLeaseShrinks) {
   const std::string printed = lockstep_with({"test", project("5s")}).out;
   const std::string entry = "pause = " + substrings_between(printed, " pause = ", "\n").at(0);
   EXPECT_EQ(lockstep_with({"test", project("5s", entry)}).code, ExitCode::met);
@@ -79,14 +79,14 @@ TEST_F(Margins, APauseMayLastOnlyForWhatRemainsOfASessionBeforeAHeartbeat) {
   EXPECT_NEAR(margin, 10, 0.5);
 }
 
-TEST_F(Margins, TheCommandOfAFixKeepsTheGivenLease) {
+TEST_F(Margins, SLOW_TheCommandOfAFixKeepsTheGivenLease) {
   const nlohmann::json result =
       run_json({"test", "etcd-mutex", "--faults", "pause", "--set", "lease=15s", "--quick"});
   EXPECT_EQ(result.at("findings").at(0).at("fix").at("command"),
             "lockstep test etcd-mutex --faults pause --set lease=15s --resource fence-all");
 }
 
-TEST_F(Margins, TheCommandOfAFixWithAnotherLockKeepsTheGivenSetupAndPasses) {
+TEST_F(Margins, SLOW_TheCommandOfAFixWithAnotherLockKeepsTheGivenSetupAndPasses) {
   for (const char* lock : {"redis-setpx", "redlock"}) {
     const nlohmann::json result =
         run_json({"test", lock, "--faults", "pause", "--clients", "2", "--set", "lease=6s", "--set",
@@ -99,7 +99,7 @@ TEST_F(Margins, TheCommandOfAFixWithAnotherLockKeepsTheGivenSetupAndPasses) {
   }
 }
 
-TEST_F(Margins, SeveralTargetsAppearSideBySide) {
+TEST_F(Margins, SLOW_SeveralTargetsAppearSideBySide) {
   const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));
 }

@@ -18,7 +18,7 @@ using testing::Not;
 
 class TestOptions : public ScratchFolder {};
 
-TEST_F(TestOptions, FaultsLimitWhatIsTriedAndReported) {
+TEST_F(TestOptions, SLOW_FaultsLimitWhatIsTriedAndReported) {
   const auto result = run_json({"test", "redis-setpx", "--quick", "--faults", "client-crash"});
   EXPECT_EQ(result.at("status"), "pass") << result.dump(2);
   const std::vector<std::string> tested = result.at("tested");
@@ -39,13 +39,13 @@ TEST_F(TestOptions, DamagedDataFailsAndProtectedDataPasses) {
             "pass");
 }
 
-TEST_F(TestOptions, AQuickTestOfAScenarioIncludesItsOwnRunAndItsKnownFix) {
+TEST_F(TestOptions, SLOW_AQuickTestOfAScenarioIncludesItsOwnRunAndItsKnownFix) {
   const auto result = run_json({"test", "half-is-no-majority", "--quick"});
   ASSERT_EQ(result.at("status"), "bug");
   EXPECT_THAT(result.at("findings")[0].at("fix").dump(), HasSubstr("more than half"));
 }
 
-TEST_F(TestOptions, TheRunOfAFixedScenarioIsNeverABug) {
+TEST_F(TestOptions, SLOW_TheRunOfAFixedScenarioIsNeverABug) {
   for (const NamedScenario& one : named_scenarios()) {
     if (!one.fixed) continue;
     EXPECT_THAT(run_json({"test", one.name, "--faults", "saved"}).at("status").get<std::string>(),
@@ -54,7 +54,7 @@ TEST_F(TestOptions, TheRunOfAFixedScenarioIsNeverABug) {
   }
 }
 
-TEST_F(TestOptions, SeveralTargetsGiveTheWorstStatusAndOneReportEach) {
+TEST_F(TestOptions, SLOW_SeveralTargetsGiveTheWorstStatusAndOneReportEach) {
   const auto result = run_json({"test", "redis-setpx", "redis-setpx-del", "--quick", "-o",
                                 path("out"), "--junit", path("new/junit.xml")});
   EXPECT_EQ(result.at("status"), "bug");
@@ -143,7 +143,7 @@ TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
   }
 }
 
-TEST_F(TestOptions, OtherCommandsThatPassWithLostDataNameTheTestInTheirLastLine) {
+TEST_F(TestOptions, SLOW_OtherCommandsThatPassWithLostDataNameTheTestInTheirLastLine) {
   const std::string checks = file("lockstep.json", R"({"checks": [{"name": "a", "lock": "redlock",
       "faults": ["gc-pause"], "runs": 50, "expect": "safe"}]})");
   for (const Ran& ran : {lockstep_with({"sweep", "redlock", "-f", "pause", "-n", "50"}),

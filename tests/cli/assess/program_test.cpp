@@ -67,7 +67,7 @@ class TestOfProgram : public ScratchFolder {
   }
 };
 
-TEST_F(TestOfProgram, LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) {
+TEST_F(TestOfProgram, SLOW_LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) {
   if (!std::filesystem::exists("/usr/lib/python3/dist-packages/redis"))
     GTEST_SKIP() << "needs Debian's python3-redis";
   const std::string worker = "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR "/examples/workers/worker.py";
@@ -76,7 +76,7 @@ TEST_F(TestOfProgram, LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) {
   EXPECT_THAT(field_of_each(result.at("findings"), "id"), Contains("state-loss")) << result.dump(2);
 }
 
-TEST_F(TestOfProgram, ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
+TEST_F(TestOfProgram, SLOW_ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   const nlohmann::json result = test_worker("");
   EXPECT_EQ(result.at("status"), "risk") << result.dump(2);
   EXPECT_EQ(result.at("findings").at(0).at("id"), "pause");
@@ -94,7 +94,7 @@ def acquire(): return call("GET", "job") is None and call("SET", "job", token, "
               Contains(HasSubstr("GET job")));
 }
 
-TEST_F(TestOfProgram, AProgramThatLocksOnlyOnceIsCrashedBetweenItsCommands) {
+TEST_F(TestOfProgram, SLOW_AProgramThatLocksOnlyOnceIsCrashedBetweenItsCommands) {
   expect_bug(test_worker(R"(
 def acquire(): return call("SETNX", "job", token) == "1" and call("PEXPIRE", "job", "4000")
 turns = 1
@@ -102,7 +102,7 @@ turns = 1
              "deadlock");
 }
 
-TEST_F(TestOfProgram, AReleaseInTwoCommandsIsABug) {
+TEST_F(TestOfProgram, SLOW_AReleaseInTwoCommandsIsABug) {
   expect_bug(test_worker(R"(
 def release():
     if call("GET", "job") == token: call("DEL", "job")
@@ -110,7 +110,7 @@ def release():
              "foreign-release");
 }
 
-TEST_F(TestOfProgram, TheSavedRunOfAForeignReleaseFails) {
+TEST_F(TestOfProgram, SLOW_TheSavedRunOfAForeignReleaseFails) {
   const std::string worker = file("worker.py", prelude + std::string(R"(
 def release():
     if call("GET", "job") == token: call("DEL", "job")
@@ -120,7 +120,7 @@ def release():
             ExitCode::violation);
 }
 
-TEST_F(TestOfProgram, AnErrorWithoutFaultsIsABugWithItsText) {
+TEST_F(TestOfProgram, SLOW_AnErrorWithoutFaultsIsABugWithItsText) {
   const nlohmann::json result = test_worker(R"(
 def release(): call("INCR", "job")
 )");
@@ -128,7 +128,7 @@ def release(): call("INCR", "job")
   EXPECT_THAT(result.at("findings").dump(), HasSubstr("not an integer"));
 }
 
-TEST_F(TestOfProgram, AScriptThatIsNeverLoadedAgainIsABug) {
+TEST_F(TestOfProgram, SLOW_AScriptThatIsNeverLoadedAgainIsABug) {
   const nlohmann::json result = test_worker(R"(
 sha = call("SCRIPT", "LOAD", 'return redis.call("set", "job", ARGV[1], "NX", "PX", 4000)')
 def acquire():
@@ -156,7 +156,7 @@ def release():
   EXPECT_THAT(causes_of(result), Contains(HasSubstr("deleted job.lock")));
 }
 
-TEST_F(TestOfProgram, TwoWaitersThatRemoveTheSameStaleLockAreABug) {
+TEST_F(TestOfProgram, SLOW_TwoWaitersThatRemoveTheSameStaleLockAreABug) {
   const std::string changes = R"(
 path = "/dev/shm/shared/job.lock"
 def acquire():
@@ -174,7 +174,7 @@ def release():
   expect_bug(test_worker(changes, "40"), "two-holders");
 }
 
-TEST_F(TestOfProgram, ARowThatTwoClientsInsertIsFoundAlthoughTheyRetryRarely) {
+TEST_F(TestOfProgram, SLOW_ARowThatTwoClientsInsertIsFoundAlthoughTheyRetryRarely) {
   // A database whose lock is unusable once its table has two rows. It speaks enough of PostgreSQL's
   // protocol to be decoded.
   const std::string database = file("db.py", R"py(#!/usr/bin/python3 -S

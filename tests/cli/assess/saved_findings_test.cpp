@@ -85,7 +85,7 @@ TEST_F(SavedFindings, AreSavedOnceWithoutAPathOfThisMachineAndAreTriedByTheNextT
   EXPECT_EQ(content("lockstep-findings/deadlock/scenario.toml"), saved);
 }
 
-TEST_F(SavedFindings, RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
+TEST_F(SavedFindings, SLOW_RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
   ASSERT_EQ(test_crashes().at("status"), "bug");
   copy_checkout();
   const std::string finding = "second/lockstep-findings/deadlock";
@@ -101,7 +101,7 @@ TEST_F(SavedFindings, RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
   EXPECT_EQ(lockstep_with({"test", "first/lockstep-findings"}).code, ExitCode::violation);
 }
 
-TEST_F(SavedFindings, SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) {
+TEST_F(SavedFindings, SLOW_SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) {
   ASSERT_EQ(test_crashes().at("status"), "bug");
   file("first/worker.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
   auto notes = nlohmann::json::parse(content("lockstep-findings/deadlock/finding.json"));
@@ -115,7 +115,7 @@ TEST_F(SavedFindings, SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) 
               testing::AllOf(HasSubstr("no longer reach its fault"), HasSubstr("was 0.0.1")));
 }
 
-TEST_F(SavedFindings, OfAProjectUseItsFileFromAnyDirectory) {
+TEST_F(SavedFindings, SLOW_OfAProjectUseItsFileFromAnyDirectory) {
   file("first/lockstep.toml", "[test]\ntarget = './worker.py'\n");
   fs::current_path(path(""));
   ASSERT_EQ(test_crashes("first").at("status"), "bug");
@@ -125,7 +125,7 @@ TEST_F(SavedFindings, OfAProjectUseItsFileFromAnyDirectory) {
   EXPECT_NE(run_json({"test", "first/lockstep-findings/deadlock"}).at("status"), "bug");
 }
 
-TEST_F(SavedFindings, ThatAreUnreadableCauseAWarningAndAreKept) {
+TEST_F(SavedFindings, SLOW_ThatAreUnreadableCauseAWarningAndAreKept) {
   fs::create_directories("lockstep-findings/deadlock");
   file("first/lockstep-findings/deadlock/finding.json", "<<<<<<< HEAD");
   const nlohmann::json result = test_crashes();
@@ -134,7 +134,7 @@ TEST_F(SavedFindings, ThatAreUnreadableCauseAWarningAndAreKept) {
   EXPECT_EQ(lockstep_with({"test", "lockstep-findings/deadlock"}).code, ExitCode::bad_file);
 }
 
-TEST_F(SavedFindings, AreNotSavedForABuiltInLockOrIfTheUserDeclines) {
+TEST_F(SavedFindings, SLOW_AreNotSavedForABuiltInLockOrIfTheUserDeclines) {
   run_json({"test", "redis-setpx-del", "--quick"});
   run_json({"test", "./worker.py", "--quick", "--faults", "client-crash", "--findings", "none"});
   EXPECT_THAT(names("first"), ElementsAre("worker.py"));

@@ -127,7 +127,7 @@ TEST_F(LessonFolder, ShowsTheQuestionAsLabeledTextAndTheBugOnTheFixedTimeline) {
               testing::AllOf(HasSubstr(about.cause), HasSubstr(about.fix)));
 }
 
-TEST_F(LessonFolder, EachLessonOfTheSiteLinksToTheNext) {
+TEST_F(LessonFolder, SLOW_EachLessonOfTheSiteLinksToTheNext) {
   ASSERT_EQ(lockstep_with({"lesson", "--all", "-o", path("site")}).code, ExitCode::met);
   const std::vector<Lesson>& lessons = all_lessons();
   for (std::size_t i = 0; i < lessons.size(); ++i) {

@@ -116,7 +116,7 @@ TEST_F(Check, ATruncatedProtoIsRefusedAtItsByte) {
   expect_cli_golden("check/truncated_proto", ran.err);
 }
 
-TEST_F(Check, AHundredMegabytesOfGarbageAreRefusedWithOneMessage) {
+TEST_F(Check, SLOW_AHundredMegabytesOfGarbageAreRefusedWithOneMessage) {
   const std::string zeros = file("zeros", "\x01");
   std::filesystem::resize_file(zeros, 100'000'000);
   std::string noise(100'000'000, '\0');

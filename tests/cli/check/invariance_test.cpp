@@ -7,6 +7,7 @@
 #include "core/random.hpp"
 #include "formats/time/timestamp.hpp"
 #include "tests/cli/output_text.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -140,11 +141,12 @@ TEST_P(CheckInvariance, PaddingBeyondAMegabyteAndJsonKeepTheStatus) {
   expect_same_status({.neutral_lines = 1000}, {"--json"});
 }
 
-INSTANTIATE_TEST_SUITE_P(Seed, CheckInvariance, testing::Range(0, 24));
+INSTANTIATE_TEST_SUITE_P(Seed, CheckInvariance,
+                         testing::Range(0, static_cast<int>(tests::sample_of(6, 24))));
 
 using CheckSize = ScratchFolder;
 
-TEST_F(CheckSize, ATieWithinOneSecondIsUndecidedInAHistoryOfAnySizeAndWithAnyOutput) {
+TEST_F(CheckSize, SLOW_ATieWithinOneSecondIsUndecidedInAHistoryOfAnySizeAndWithAnyOutput) {
   for (const int holds : {10, 4000}) {
     std::string text;
     const auto add = [&](int second, int process, const char* f) {

@@ -40,7 +40,7 @@ void each_is(const std::filesystem::path& folder, const std::string& model, Exit
 TEST(KnownHistories, GoodCasRegistersOfKnossos) {
   each_is(histories / "knossos/cas-register/good", "cas-register", ExitCode::met);
 }
-TEST(KnownHistories, BadCasRegistersOfKnossos) {
+TEST(KnownHistories, SLOW_BadCasRegistersOfKnossos) {
   each_is(histories / "knossos/cas-register/bad", "cas-register", ExitCode::violation);
 }
 TEST(KnownHistories, TheMutexOfEtcd) {
@@ -48,7 +48,7 @@ TEST(KnownHistories, TheMutexOfEtcd) {
   each_is(histories / "knossos/mutex/bad", "owner-mutex", ExitCode::violation);
 }
 
-TEST(KnownHistories, TheEtcdLogsOfPorcupine) {
+TEST(KnownHistories, SLOW_TheEtcdLogsOfPorcupine) {
   NEEDS(histories / "porcupine/etcd");
   const std::set<std::string> valid = {"002", "005", "007", "018", "025", "031", "038", "045",
                                        "048", "049", "051", "053", "056", "067", "075", "076",
@@ -61,7 +61,7 @@ TEST(KnownHistories, TheEtcdLogsOfPorcupine) {
   }
 }
 
-TEST(KnownHistories, TheMapsOfPorcupine) {
+TEST(KnownHistories, SLOW_TheMapsOfPorcupine) {
   NEEDS(histories / "porcupine/kv");
   for (const auto& file : files_in(histories / "porcupine/kv")) {
     const bool good = file.stem().string().ends_with("-ok");

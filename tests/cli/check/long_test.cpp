@@ -5,6 +5,7 @@
 
 #include "core/random.hpp"
 #include "tests/cli/output_text.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -134,7 +135,8 @@ TEST_P(CheckLong, AStreamedTableWhoseCellsHaveSeveralLinesGivesTheSameOutput) {
       file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\nat last\"\n")));
 }
 
-INSTANTIATE_TEST_SUITE_P(Seed, CheckLong, testing::Range(1, 13));
+INSTANTIATE_TEST_SUITE_P(Seed, CheckLong,
+                         testing::Range(1, static_cast<int>(tests::sample_of(2, 13))));
 
 }  // namespace
 }  // namespace lockstep

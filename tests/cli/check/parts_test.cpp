@@ -41,7 +41,7 @@ class CheckParts : public ScratchFolder {
   }
 };
 
-TEST_F(CheckParts, CountsAndDiscardsPartsWithoutAViolation) {
+TEST_F(CheckParts, SLOW_CountsAndDiscardsPartsWithoutAViolation) {
   const CheckRequest request = request_for(history(150'000, false));
   const auto checked = check_in_parts(request, nullptr, {}, 0);
   if (!checked) FAIL() << "it was not checked in parts";
@@ -51,7 +51,7 @@ TEST_F(CheckParts, CountsAndDiscardsPartsWithoutAViolation) {
   EXPECT_TRUE(std::ranges::is_sorted(checked->file().history, {}, &Op::time));
 }
 
-TEST_F(CheckParts, KeepsAPartWithAnOverlap) {
+TEST_F(CheckParts, SLOW_KeepsAPartWithAnOverlap) {
   const CheckRequest request = request_for(history(150'000, true));
   const auto checked = check_in_parts(request, nullptr, {}, 0);
   if (!checked) FAIL() << "it was not checked in parts";

@@ -61,7 +61,7 @@ TEST_F(Ci, WhatWasMendedPassesTheCorpus) {
   EXPECT_THAT(ran.out, HasSubstr("PASS     pause/" + saved + ": as saved"));
 }
 
-TEST_F(Ci, EachKindOfFailureGoesIntoTheCorpusAndNoneTwice) {
+TEST_F(Ci, SLOW_EachKindOfFailureGoesIntoTheCorpusAndNoneTwice) {
   const std::string two =
       "{\"name\": \"two\", \"lock\": \"redis-setpx\", \"faults\": [\"gc-pause\", \"crash\"], "
       "\"runs\": 12, \"expect\": \"safe\"}";
@@ -75,7 +75,7 @@ TEST_F(Ci, EachKindOfFailureGoesIntoTheCorpusAndNoneTwice) {
   EXPECT_EQ(names("corpus/two"), saved);
 }
 
-TEST_F(Ci, WhatIsInTheCorpusIsNeverReplaced) {
+TEST_F(Ci, SLOW_WhatIsInTheCorpusIsNeverReplaced) {
   lockstep_with({"ci", checks(check("pause", "safe")), "-q"});
   const std::string saved = names("corpus/pause").front();
   const std::string calm = "schema_version = 1\nlock = \"redis-setpx\"\nduration = \"1s\"\n";

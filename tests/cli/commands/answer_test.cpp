@@ -79,7 +79,7 @@ TEST_F(AnswerFirst, APassingSweep) {
   expect_cli_golden("answer/passing_sweep", without_time(ran));
 }
 
-TEST_F(AnswerFirst, AFailingSweep) {
+TEST_F(AnswerFirst, SLOW_AFailingSweep) {
   const Ran ran = lockstep_with(
       {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "200", "-o", path("out")});
   expect_one_screen(ran);
@@ -93,7 +93,7 @@ TEST_F(AnswerFirst, TheDemo) {
   expect_cli_golden("answer/demo", ran.out);
 }
 
-TEST_F(AnswerFirst, EverySavedScenarioFitsOnOneScreenAndSaysFailOnlyIfItExitsWith1) {
+TEST_F(AnswerFirst, SLOW_EverySavedScenarioFitsOnOneScreenAndSaysFailOnlyIfItExitsWith1) {
   for (const NamedScenario& saved : named_scenarios()) {
     SCOPED_TRACE(saved.name);
     const Ran ran = lockstep_with({"run", saved.name});
@@ -102,7 +102,7 @@ TEST_F(AnswerFirst, EverySavedScenarioFitsOnOneScreenAndSaysFailOnlyIfItExitsWit
   }
 }
 
-TEST_F(AnswerFirst, QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
+TEST_F(AnswerFirst, SLOW_QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
   for (const Words& args : {Words{"run", "write-after-pause"}, redlock_sweep, fenced_sweep,
                             Words{"demo", "-o", path("demo")}}) {
     const Ran brief = lockstep_with(args);
@@ -118,7 +118,7 @@ TEST_F(AnswerFirst, QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
   }
 }
 
-TEST_F(AnswerFirst, LostUpdatesThatExitWith0AreAWarning) {
+TEST_F(AnswerFirst, SLOW_LostUpdatesThatExitWith0AreAWarning) {
   expect_answer(redlock_sweep, "WARN", ExitCode::met);
   expect_answer(redlock_sweep + require_no_loss, "FAIL", ExitCode::violation);
   expect_cli_golden("answer/warning_sweep", without_time(lockstep_with(redlock_sweep)));
@@ -187,7 +187,7 @@ TEST_F(AnswerFirst, AResourceAliasGivesTheSameRunAsItsCode) {
   }
 }
 
-TEST_F(AnswerFirst, EveryCommandShowsTheSameCause) {
+TEST_F(AnswerFirst, SLOW_EveryCommandShowsTheSameCause) {
   const std::string cause = cause_in(lockstep_with({"run", "write-after-pause"}));
   EXPECT_EQ(cause_in(lockstep_with({"run", "write-after-pause", "-o", path("run")})), cause);
   EXPECT_EQ(cause_in(lockstep_with({"explain", path("run")})), cause);
@@ -211,7 +211,7 @@ TEST_F(AnswerFirst, OddsSaysThatItMeasuresAViolation) {
   expect_cli_golden("answer/odds_heading", paragraphs_in(ran.out).front());
 }
 
-TEST_F(AnswerFirst, TheSweepPageStartsWithTheCauseOfALostUpdate) {
+TEST_F(AnswerFirst, SLOW_TheSweepPageStartsWithTheCauseOfALostUpdate) {
   lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause,crash,partition", "--runs", "100",
                  "--no-shrink", "-o", path("sweep")});
   const std::string page = content(path("sweep/index.html"));

@@ -27,7 +27,7 @@ class ScenarioPages : public ScratchFolder {
   std::string picture;
 };
 
-TEST_F(ScenarioPages, EveryFixedScenarioNamesItsBugAndItsFixAndDoesNotRecommendThatFix) {
+TEST_F(ScenarioPages, SLOW_EveryFixedScenarioNamesItsBugAndItsFixAndDoesNotRecommendThatFix) {
   for (const std::string& name : names_of_bugs()) {
     SCOPED_TRACE(name);
     const ScenarioAbout& about = find_named_scenario(name)->about;
@@ -42,7 +42,7 @@ TEST_F(ScenarioPages, EveryFixedScenarioNamesItsBugAndItsFixAndDoesNotRecommendT
   }
 }
 
-TEST_F(ScenarioPages, EveryClientInAHeadlineHasALane) {
+TEST_F(ScenarioPages, SLOW_EveryClientInAHeadlineHasALane) {
   const std::regex client("client-[0-9]+");
   for (const std::string& name : names_of_bugs()) {
     run_scenario(name);

@@ -9,7 +9,7 @@ using testing::HasSubstr;
 
 class SearchVerbs : public ScratchFolder {};
 
-TEST_F(SearchVerbs, StrategiesAreListedAndCanBeChosen) {
+TEST_F(SearchVerbs, SLOW_StrategiesAreListedAndCanBeChosen) {
   const Ran listed = lockstep_with({"list", "strategies"});
   for (const char* name : {"swarm", "random", "targeted", "guided"}) {
     EXPECT_THAT(listed.out, HasSubstr(name));
@@ -135,7 +135,7 @@ TEST_F(SearchVerbs, TheScoreboardIsATableAndJson) {
   EXPECT_EQ(lockstep_with({"scoreboard", "--locks", "no-such-lock"}).code, ExitCode::usage);
 }
 
-TEST_F(SearchVerbs, ASwarmFindsWhatNeedsTwoFaultsThatMeetOrAClockThatIsAnHourOff) {
+TEST_F(SearchVerbs, SLOW_ASwarmFindsWhatNeedsTwoFaultsThatMeetOrAClockThatIsAnHourOff) {
   const Ran ran =
       lockstep_with({"scoreboard", "--of", "scenarios", "--locks",
                      "clock-of-the-fifth-server,fair-lock-purged-queue", "--strategy", "swarm",

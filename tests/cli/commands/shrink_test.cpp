@@ -62,7 +62,7 @@ TEST(CompareVerb, ShowsWhatFencingDoesForTheSameSeeds) {
   EXPECT_EQ(lockstep_with({"compare", "redlock", "redlock:leese=3s"}).code, ExitCode::usage);
 }
 
-TEST(CompareVerb, GivesNoPValueForWhatOneSideIsNotJudgedBy) {
+TEST(CompareVerb, SLOW_GivesNoPValueForWhatOneSideIsNotJudgedBy) {
   const Ran ran = lockstep_with({"compare", "redlock:lease=3s", "redlock:lease=30s,resource=RP2",
                                  "--faults", "gc-pause", "-n", "40"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
@@ -103,7 +103,7 @@ TEST_F(OddsVerb, NamesTheEventAfterWhichAViolationWasLikely) {
 
 class EnvelopeVerb : public ScratchFolder {};
 
-TEST_F(EnvelopeVerb, KeepsAScenarioOnEachSideOfTheLine) {
+TEST_F(EnvelopeVerb, SLOW_KeepsAScenarioOnEachSideOfTheLine) {
   const Ran ran = lockstep_with(
       {"envelope", "redis-setpx", "-d", "20s", "--set", "lease=2s", "--set", "work_max=10ms", "--x",
        "drift=0..10%", "--y", "pause=0..8s", "--columns", "3", "--seeds", "4", "-o", path("line")});

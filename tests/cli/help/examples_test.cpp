@@ -77,8 +77,18 @@ TEST_P(HelpExamples, RunAsPrinted) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Commands, HelpExamples,
-                         testing::ValuesIn(names_in(grammar::all_commands())),
+std::vector<std::string> commands_with_examples(bool are_slow) {
+  std::vector<std::string> names = names_in(grammar::all_commands());
+  std::erase_if(names, [&](const std::string& name) {
+    return (name == "test" || name == "libraries" || name == "envelope") != are_slow;
+  });
+  return names;
+}
+
+INSTANTIATE_TEST_SUITE_P(Commands, HelpExamples, testing::ValuesIn(commands_with_examples(false)),
+                         [](const auto& command) { return command.param; });
+INSTANTIATE_TEST_SUITE_P(SLOW_Commands, HelpExamples,
+                         testing::ValuesIn(commands_with_examples(true)),
                          [](const auto& command) { return command.param; });
 
 }  // namespace

@@ -54,7 +54,7 @@ TEST_F(Aliases, TtlSetsTheLeaseEvenIfTheCommandWouldChooseOne) {
   EXPECT_NE(result_of("run write-after-pause --set ttl=3s"), result_of("run write-after-pause"));
 }
 
-TEST_F(Aliases, LeaseSetsTheTimeoutOfEachLock) {
+TEST_F(Aliases, SLOW_LeaseSetsTheTimeoutOfEachLock) {
   expect_same("run zk-seq -f pause", "--set session=3s", "--set lease=3s");
   const Ran ran = lockstep_with({"test", "etcd-mutex", "redis-setpx", "--set", "lease=20s",
                                  "--faults", "client-crash", "--quick"});
@@ -98,7 +98,7 @@ TEST_F(Aliases, WorkInScenarioFiles) {
   EXPECT_THAT(both.err, testing::HasSubstr("ttl and lease are the same setting"));
 }
 
-TEST_F(Aliases, WorkInLockstepJson) {
+TEST_F(Aliases, SLOW_WorkInLockstepJson) {
   const auto check = [&](const std::string& fields) {
     std::filesystem::remove_all(path("corpus"));
     const std::string start = R"({"checks": [{"name": "a", "lock": "redis-fence-atomic",

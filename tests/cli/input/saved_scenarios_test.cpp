@@ -40,11 +40,12 @@ TEST_P(SavedScenarios, ShowTheirBugAndTheirSiblingsDoNot) {
   }
 }
 
+class FixedScenarios : public testing::TestWithParam<std::string> {};
+
 /// A lucky seed is no fix.
-TEST_P(SavedScenarios, StayPreventedUnderOtherSeeds) {
-  const NamedScenario& saved = scenario();
-  if (!saved.fixed) return;
-  for (std::uint64_t seed = 1; seed <= tests::sample_of(10, 20); ++seed) {
+TEST_P(FixedScenarios, StayPreventedUnderOtherSeeds) {
+  const NamedScenario& saved = *find_named_scenario(GetParam() + "-fixed");
+  for (std::uint64_t seed = 1; seed <= tests::sample_of(1, 20); ++seed) {
     Scenario other = saved.scenario;
     other.seed = seed;
     const std::vector<std::string> violated = violated_in(run(other));
@@ -61,12 +62,16 @@ std::vector<std::string> bugs_and_siblings() {
   return names;
 }
 
+std::string name_of_scenario(const testing::TestParamInfo<std::string>& test) {
+  std::string name = test.param;
+  std::replace(name.begin(), name.end(), '-', '_');
+  return name;
+}
+
 INSTANTIATE_TEST_SUITE_P(Each, SavedScenarios, testing::ValuesIn(bugs_and_siblings()),
-                         [](const auto& test) {
-                           std::string name = test.param;
-                           std::replace(name.begin(), name.end(), '-', '_');
-                           return name;
-                         });
+                         name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Each, FixedScenarios, testing::ValuesIn(names_of_bugs()),
+                         name_of_scenario);
 
 TEST(SavedScenario, EachIsFoundByItsNameAndEachBugByItsScenario) {
   std::vector<std::string> names;

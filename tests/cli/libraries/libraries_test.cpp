@@ -148,7 +148,7 @@ TEST_F(Libraries, ALockOnOneServerIsLostWithItsDisk) {
   EXPECT_EQ(cells["disk"]["result"], "update lost") << cells["disk"];
 }
 
-TEST_F(Libraries, ALeaseThatIsRenewedOutlastsItsWork) {
+TEST_F(Libraries, SLOW_ALeaseThatIsRenewedOutlastsItsWork) {
   NEEDS("redlock4");
   EXPECT_EQ(cells_of("redlock-sesamecare", "work")["work"]["result"], "excludes");
   EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
@@ -172,12 +172,12 @@ TEST_F(Libraries, AStuckLockIsABugOfALibraryThatClaimsRecovery) {
             "In the hands of the library");
 }
 
-TEST_F(Libraries, CrashesBetweenTheServersOfARedlockShowThatItsWaitersBlockEachOther) {
+TEST_F(Libraries, SLOW_CrashesBetweenTheServersOfARedlockShowThatItsWaitersBlockEachOther) {
   NEEDS("redlock-sesamecare");
   EXPECT_EQ(cells_of("redlock-sesamecare", "crash")["crash"]["result"], "stands still");
 }
 
-TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
+TEST_F(Libraries, SLOW_EachFindingOfTheManualIsShownByItsCommand) {
   NEEDS("redlock5");
   const auto commands = commands_of_findings();
   EXPECT_GE(commands.size(), 5u);
@@ -223,7 +223,7 @@ TEST_F(Libraries, ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
 }
 
 // The programs also report a loss if the resource fails, so no fault may make it fail.
-TEST_F(Libraries, NoFaultGivesATimelyNoticeToAProgramWithoutACheck) {
+TEST_F(Libraries, SLOW_NoFaultGivesATimelyNoticeToAProgramWithoutACheck) {
   NEEDS("redis-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   std::filesystem::copy(example + "/redis-py.py", path("mine.py"));
@@ -282,7 +282,7 @@ failover = "1s"
   EXPECT_THAT(cell.value("sentence", ""), HasSubstr("the server itself failed"));
 }
 
-TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {
+TEST_F(Libraries, SLOW_ALibraryBugGetsAReportForItsMaintainers) {
   NEEDS("redis-lock");
   lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "pause,clock", "-q", "-o",
                  path("out")});

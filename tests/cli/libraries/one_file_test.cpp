@@ -55,7 +55,7 @@ class OneFile : public ScratchFolder {
   }
 };
 
-TEST_F(OneFile, AddsALibraryAsTheTranscriptShows) {
+TEST_F(OneFile, SLOW_AddsALibraryAsTheTranscriptShows) {
   LOCKSTEP_NEEDS_PROGRAMS();
   LOCKSTEP_NEEDS_A_DISK();
   if (!fs::exists("/usr/lib/python3/dist-packages/lockfile")) {

@@ -74,7 +74,7 @@ Scenario real_scenario(const Scenario& model, const deployment::Library& library
   return real;
 }
 
-TEST_F(RedisPyModel, EachColumnOfTheMatrixBreaksBothOrNeither) {
+TEST_F(RedisPyModel, SLOW_EachColumnOfTheMatrixBreaksBothOrNeither) {
   const Backend& backend = *find_backend("redis-setpx");
   for (const FaultClass& fault : all_fault_classes()) {
     if (fault.code == "Fo") continue;  // a program's service has no replicas

@@ -131,7 +131,7 @@ TEST_F(Pages, ASavedScenarioShowsItsSourceQuestionAndFix) {
               HasSubstr(reports::escaped(lesson.question)));
 }
 
-TEST_F(Pages, TheLessonSiteHasWorkingLinks) {
+TEST_F(Pages, SLOW_TheLessonSiteHasWorkingLinks) {
   const Ran ran = lockstep_with({"lesson", "--all", "-o", path("site")});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
   const std::string index = content(path("site/index.html"));

@@ -39,7 +39,7 @@ TracedEnd run_for_system_calls(int calls, const std::function<void()>& work) {
 
 class KilledWrite : public ScratchFolder {};
 
-TEST_F(KilledWrite, LeavesTheOldOrTheNewResultAndEverythingElse) {
+TEST_F(KilledWrite, SLOW_LeavesTheOldOrTheNewResultAndEverythingElse) {
   std::set<std::string> results;
   TracedEnd end = TracedEnd::killed;
   for (int calls = 0; end == TracedEnd::killed; ++calls) {

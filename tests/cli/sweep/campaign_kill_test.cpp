@@ -55,7 +55,7 @@ Killed killed_after(std::chrono::microseconds wait, const std::vector<std::strin
   return killed;
 }
 
-TEST_F(KilledCampaign, HoldsTheRowsOfOneThatWasNot) {
+TEST_F(KilledCampaign, SLOW_HoldsTheRowsOfOneThatWasNot) {
   using Clock = std::chrono::steady_clock;
   const Clock::time_point begun = Clock::now();
   lockstep_with(sweep("whole"));

@@ -204,7 +204,7 @@ std::size_t count_of(const std::string& text, const std::string& word) {
   return count;
 }
 
-TEST_F(Campaigns, FailuresAreShrunkOnceAndMergedWithTheirFiles) {
+TEST_F(Campaigns, SLOW_FailuresAreShrunkOnceAndMergedWithTheirFiles) {
   sweep("a.sqlite", {"--shard", "1/2"});
   sweep("b.sqlite", {"--shard", "2/2"});
   const Ran first = lockstep_with({"campaign", path("a.sqlite"), "--shrink"});

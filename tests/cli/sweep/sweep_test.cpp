@@ -81,7 +81,7 @@ std::vector<std::string> command_in(const std::string& page, const std::string& 
   return words;
 }
 
-TEST_F(Sweep, ItsPageHasCommandsThatMakeThePagesThatItNames) {
+TEST_F(Sweep, SLOW_ItsPageHasCommandsThatMakeThePagesThatItNames) {
   const std::string folder = path("found");
   const auto sweep = [&] {
     return lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "30", "--faults",

@@ -49,7 +49,7 @@ class HistoryPartsTest : public ::testing::TestWithParam<const char*> {
                       fmt::format("lockstep-parts-{}-{}", ::getpid(), GetParam());
 };
 
-TEST_P(HistoryPartsTest, EveryLockIsFreeAtTheEndOfAPart) {
+TEST_P(HistoryPartsTest, SLOW_EveryLockIsFreeAtTheEndOfAPart) {
   HistoryParts parts(write_history(60'000), 1000);
   std::size_t events = 0;
   std::size_t count = 0;

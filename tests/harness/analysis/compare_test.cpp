@@ -22,7 +22,7 @@ DrawOptions pauses(const std::string& lock) {
   return options;
 }
 
-TEST(Compare, CountsTheSameSeedsOnBothSides) {
+TEST(Compare, SLOW_CountsTheSameSeedsOnBothSides) {
   const DrawOptions a = pauses("redis-setpx");
   const DrawOptions b = pauses("redis-setpx-lease");
   const auto of_a = [&](std::uint64_t seed) { return draw(a, seed); };

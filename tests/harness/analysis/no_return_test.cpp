@@ -81,7 +81,7 @@ TEST(NoReturn, ChancesBeginBelowOneAndEndAtIt) {
   EXPECT_EQ(alone->chances[alone->jump].odds.hits, result->chances[result->jump].odds.hits);
 }
 
-TEST(NoReturn, AFaultThatHasNotStruckYetCouldStillBeAvoided) {
+TEST(NoReturn, SLOW_AFaultThatHasNotStruckYetCouldStillBeAvoided) {
   Scenario scenario = paused_holder();
   scenario.workload_settings.put("think_max", Duration(200ms));  // somebody always waits
   const auto result = point_of_no_return(scenario, "belief-exclusion");

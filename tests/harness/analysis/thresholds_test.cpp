@@ -61,7 +61,7 @@ TEST(Thresholds, APauseBreaksALeaseOnceItIsAsLong) {
   EXPECT_TRUE(breaks(write_after_pause(least - 100ms, 12s), "belief-exclusion"));
 }
 
-TEST(Thresholds, WhatIsSaidToVanishDoesSoAtEveryValueThatIsTried) {
+TEST(Thresholds, SLOW_WhatIsSaidToVanishDoesSoAtEveryValueThatIsTried) {
   Scenario scenario = write_after_pause(10s, 12s);
   scenario.workload_settings.put("operations", std::int64_t{30});
   scenario.workload_settings.put("work_max", Duration(2s));

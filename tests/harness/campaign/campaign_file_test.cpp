@@ -96,7 +96,7 @@ TEST_F(CampaignFiles, AnEmptyFileIsABeginning) {
   EXPECT_EQ(content_of(path()).runs.size(), 1u);
 }
 
-TEST_F(CampaignFiles, OneProcessHasItAtATime) {
+TEST_F(CampaignFiles, SLOW_OneProcessHasItAtATime) {
   const auto first = CampaignFile::take_up(path(), a_head());
   ASSERT_TRUE(first);
   EXPECT_THAT(CampaignFile::take_up(path(), a_head()).error().what, HasSubstr("another process"));

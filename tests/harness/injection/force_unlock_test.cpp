@@ -65,7 +65,7 @@ TEST(ForceUnlock, LosesAnUpdateUnlessTheResourceChecksTokens) {
   EXPECT_EQ(count_of(fenced, "no-lost-update").violated, 0u);
 }
 
-TEST(ForceUnlock, ViolatesNoGuaranteeOfACorrectLock) {
+TEST(ForceUnlock, SLOW_ViolatesNoGuaranteeOfACorrectLock) {
   for (const char* lock : {"redis-setpx-lease", "redis-watchdog-lease", "redlock", "dynamodb-lock",
                            "k8s-lease", "etcd-session-done", "consul-lock"}) {
     EXPECT_EQ(sweep_by_force(lock, ResourcePolicy::none).violations, 0u) << lock;

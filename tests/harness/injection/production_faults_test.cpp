@@ -121,7 +121,7 @@ TEST(ProductionFaults, ATargetOfTheWrongTypeIsRejected) {
   }
 }
 
-TEST(ProductionFaults, NoBuiltInLockThrows) {
+TEST(ProductionFaults, SLOW_NoBuiltInLockThrows) {
   for (const Backend& backend : all_backends()) {
     DrawOptions options;
     options.base.lock = backend.name;

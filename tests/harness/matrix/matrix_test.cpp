@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <set>
 
 #include "backends/backend.hpp"
 #include "harness/injection/fault_class.hpp"
@@ -34,19 +35,29 @@ TEST_P(EveryRow, AgreesWithWhatIsKnown) {
   }
 }
 
-std::vector<std::string> rows() {
+/// The first row of each kind of server, or else all other rows.
+std::vector<std::string> rows(bool are_first) {
   std::vector<std::string> names;
+  std::set<std::string> servers;
   for (const ExpectedRow& row : expected_verdicts()) {
-    if (find_backend(row.lock) != nullptr) names.push_back(row.lock);
+    if (find_backend(row.lock) == nullptr) continue;
+    Scenario scenario;
+    scenario.lock = row.lock;
+    fill_defaults(scenario);
+    if (servers.insert(node_names(scenario).servers.front()).second == are_first)
+      names.push_back(row.lock);
   }
   return names;
 }
 
-INSTANTIATE_TEST_SUITE_P(Locks, EveryRow, testing::ValuesIn(rows()), [](const auto& test) {
+std::string name_of_row(const testing::TestParamInfo<std::string>& test) {
   std::string name = test.param;
   std::replace(name.begin(), name.end(), '-', '_');
   return name;
-});
+}
+
+INSTANTIATE_TEST_SUITE_P(Locks, EveryRow, testing::ValuesIn(rows(true)), name_of_row);
+INSTANTIATE_TEST_SUITE_P(SLOW_Locks, EveryRow, testing::ValuesIn(rows(false)), name_of_row);
 
 TEST(Matrix, AnInterruptedOneHasTheCellsThatWereComplete) {
   MatrixOptions options;

@@ -16,7 +16,7 @@ ScoreOptions quick(std::vector<std::string> strategies) {
   return options;
 }
 
-TEST(Scoreboard, HasABugForEachLockThatSomethingBreaks) {
+TEST(Scoreboard, SLOW_HasABugForEachLockThatSomethingBreaks) {
   const std::vector<KnownBug> bugs = known_bugs({}, false);
   EXPECT_GT(bugs.size(), 100u);
   for (const KnownBug& bug : bugs) {

@@ -100,7 +100,7 @@ func main() {
         "go build subject.go", "./subject");
 }
 
-TEST_F(CopiedRuntime, TheJvmHasTheDigestOfAFreshStart) {
+TEST_F(CopiedRuntime, SLOW_TheJvmHasTheDigestOfAFreshStart) {
   check("Subject.java", R"(
 public class Subject {
   public static void main(String[] arguments) throws Exception {

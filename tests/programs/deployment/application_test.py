@@ -10,6 +10,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "programs/images"))
 from project_case import ProjectCase  # noqa: E402
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+from slow import slow  # noqa: E402
+
 SERVER = r"""
 import os, socket
 print({name: value for name, value in os.environ.items() if "HUSH" in value})
@@ -73,6 +76,7 @@ class Application(ProjectCase):
             idempotency_header = "Key"
             routes = [{ post = "/*", body = "{n}" }]"""), ["1", "2", "1"])
 
+    @slow
     def test_a_call_that_waits_before_its_body_takes_effect_despite_an_http_error(self):
         self.write("calls.sh", """for n in 1 2 3; do
             curl -s --retry 1 -H 'Expect: 100-continue' -d $n http://pay/a; done; sleep 99""")
@@ -99,6 +103,7 @@ class Application(ProjectCase):
             content = b"".join(file.read_bytes() for file in self.top.glob(pattern))
             self.assertTrue(content and b"HUSH" not in content, pattern)
 
+    @slow
     def test_simultaneous_tests_save_their_finding_once(self):
         self.write("lockstep.toml", 'duration = "1s"\nload.post = "/"\n' + APP + BROKEN)
         for process in [self.start("test", "--runs", "1") for _ in range(2)]:

@@ -68,7 +68,7 @@ TEST_F(DeeperClusterFaults, ADiskErrorFailsOnlySyncs) {
               AllOf(HasSubstr("sync EIO"), Not(HasSubstr("append")), Not(HasSubstr("overwrite"))));
 }
 
-TEST_F(DeeperClusterFaults, ATestFindsAnIgnoredErrorThatOneHealthyDiskWouldHide) {
+TEST_F(DeeperClusterFaults, SLOW_ATestFindsAnIgnoredErrorThatOneHealthyDiskWouldHide) {
   // A server leads a term once the other has voted for it. Both ignore a failed sync.
   const std::string app = cluster(R"(
 import random
@@ -172,13 +172,13 @@ for number in range(9999):
         before, last = last, wire.recv(99)
         if before == last: os.abort())";
 
-TEST_F(DeeperClusterFaults, ATestDuplicatesTheDatagramsOfServersThatSendAny) {
+TEST_F(DeeperClusterFaults, SLOW_ATestDuplicatesTheDatagramsOfServersThatSendAny) {
   EXPECT_THAT(said_by({"test", cluster(counting_server), "--faults", "duplicate", "--quick",
                        "--findings", "none"}),
               AllOf(StartsWith("BUG"), HasSubstr("db-1 aborted"), HasSubstr("duplicated")));
 }
 
-TEST_F(DeeperClusterFaults, AFloodOfMessagesEndsTheRunWithoutAVerdict) {
+TEST_F(DeeperClusterFaults, SLOW_AFloodOfMessagesEndsTheRunWithoutAVerdict) {
   const std::string app = cluster(R"(
 wire = socket.socket(type=socket.SOCK_DGRAM)
 wire.bind(("", 7000))
@@ -190,7 +190,7 @@ while name == "db-2":
               AllOf(StartsWith("UNKNOWN"), HasSubstr("db-1 and db-2 exchanged 60000 messages")));
 }
 
-TEST_F(DeeperClusterFaults, ClientsArePartitionedFromAClusterOnRequest) {
+TEST_F(DeeperClusterFaults, SLOW_ClientsArePartitionedFromAClusterOnRequest) {
   const std::string app = cluster(R"(
 listener = socket.create_server(("", 7000))
 while True: listener.accept()[0].recv(9))");
@@ -206,7 +206,7 @@ while True:
               HasSubstr("\"partitions\""));
 }
 
-TEST_F(DeeperClusterFaults, ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
+TEST_F(DeeperClusterFaults, SLOW_ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
   const std::string app = cluster("");
   const auto result_with = [&](const std::string& threads) {
     const std::string text = lockstep_with({"test", app, "--faults", "crash", "--runs", "20", "-j",

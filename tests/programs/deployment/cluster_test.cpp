@@ -264,7 +264,7 @@ class ClustersWithoutClients : public Clusters {
   const std::string example = content(LOCKSTEP_SOURCE_DIR "/examples/lock_server/server.py");
 };
 
-TEST_F(ClustersWithoutClients, ACorrectElectionPassesAndOneWithoutAMajorityIsASplitBrain) {
+TEST_F(ClustersWithoutClients, SLOW_ACorrectElectionPassesAndOneWithoutAMajorityIsASplitBrain) {
   const std::string app = "[app]\ncluster = true";
   const auto test = [&](const std::string& server) {
     return lockstep_with(
@@ -334,7 +334,7 @@ TEST_F(Clusters, ASavedRunOfAProgramMovesToTheDirectoryThatHasTheProgram) {
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
 }
 
-TEST_F(Clusters, ASentinelFailoverLosesTheLockWithNoHandPlacedFault) {
+TEST_F(Clusters, SLOW_ASentinelFailoverLosesTheLockWithNoHandPlacedFault) {
   const std::string worker = LOCKSTEP_SOURCE_DIR "/examples/clusters/sentinel_worker.py";
   EXPECT_THAT(said_by({"run", worker, "--service", "redis-sentinel", "-c", "2", "--faults",
                        "partition,power-loss", "--seed", "4"}),

@@ -60,7 +60,7 @@ with psycopg2.connect(os.environ["DATABASE_URL"]) as db:
   }
 };
 
-TEST_F(Connections, AUnixSocketASecondDatabaseAndAnInitScriptWork) {
+TEST_F(Connections, SLOW_AUnixSocketASecondDatabaseAndAnInitScriptWork) {
   file("app/init.sh", "psql -c 'CREATE TABLE visits (n int)'");
   EXPECT_EQ(result_with("\"init.sh\"",
                         "env.DATABASE_URL = \"postgresql:///shop?user=ann\"\nenv.ANALYTICS_URL = "
@@ -68,7 +68,7 @@ TEST_F(Connections, AUnixSocketASecondDatabaseAndAnInitScriptWork) {
             ExitCode::met);
 }
 
-TEST_F(Connections, ACompressedDumpGetsItsOwnersAndMayCreateItsDatabase) {
+TEST_F(Connections, SLOW_ACompressedDumpGetsItsOwnersAndMayCreateItsDatabase) {
   file("app/dump.sql.gz",
        gzipped("CREATE DATABASE shop;\n\\connect shop\nCREATE TABLE public.visits (n integer);\n"
                "ALTER TABLE public.visits OWNER TO postgres;\nGRANT SELECT ON TABLE public.visits "

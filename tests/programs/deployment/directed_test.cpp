@@ -9,7 +9,6 @@ namespace {
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 using testing::StartsWith;
 
 class DirectedRuns : public Deployments {
@@ -86,41 +85,7 @@ TEST_F(DirectedRuns, AnOrderThatIsNotFollowedCannotPass) {
               AllOf(StartsWith("UNKNOWN"), HasSubstr("app sends SET sum to cache-1")));
 }
 
-TEST_F(DirectedRuns, TheWindowLeavesOutAHarmlessRaceAroundTheBug) {
-  const nlohmann::json found =
-      finding(app("def handle(n): old = int(call('GET', 'hits') or 0); add('sum'); call('SET', "
-                  "'hits', old + 1)",
-                  counted));
-  EXPECT_THAT(field_of_each(found.at("window"), "text"), ElementsAre("GET on sum", "SET on sum"));
-  EXPECT_THAT(found.at("cause").get<std::string>(),
-              AllOf(StartsWith("Lost update"), Not(HasSubstr("hits"))));
-  EXPECT_EQ(found.at("differences").at(0).at("expected"), "(value = 2)");
-}
-
-TEST_F(DirectedRuns, DamageThatTheDelayDoesAloneIsNoRace) {
-  const nlohmann::json found = finding(app(R"py(
-def handle(n):
-  began = time.monotonic(); call('GET', 'sum'); add('hits')
-  if time.monotonic() - began < .015: call('INCR', 'sum'))py",
-                                           counted),
-                                       "pause");
-  EXPECT_THAT(found.at("cause").get<std::string>(),
-              AllOf(HasSubstr("paused"), Not(HasSubstr("after the other"))));
-}
-
-TEST_F(DirectedRuns, ACrashGetsTheWindowInWhichItDoesHarm) {
-  const nlohmann::json found =
-      finding(app("def handle(n):\n  for key in 'hits', 'debits', 'log', 'credits', 'ends': "
-                  "call('INCR', key)",
-                  "[[invariant]]\nredis = \"GET debits\"\nequals = { redis = \"GET credits\" }\n"),
-              "client-crash");
-  EXPECT_THAT(field_of_each(found.at("window"), "text"),
-              ElementsAre("INCR on debits", "INCR on credits"));
-  EXPECT_THAT(found.at("cause").get<std::string>(),
-              HasSubstr("INCR on debits took effect, but its INCR on credits never did"));
-}
-
-TEST_F(DirectedRuns, ASavedRaceFailsAfterItsStatementsAreRewrittenAndPassesAfterAFix) {
+TEST_F(DirectedRuns, SLOW_ASavedRaceFailsAfterItsStatementsAreRewrittenAndPassesAfterAFix) {
   for (const auto& [check, id, status] : {std::tuple(counted, "data-damage", "BUG"),
                                           std::tuple(std::string(), "not-serializable", "RISK")}) {
     said_by({"test", app("def handle(n): add('sum')", check), "--quick", "--findings",
@@ -133,7 +98,7 @@ TEST_F(DirectedRuns, ASavedRaceFailsAfterItsStatementsAreRewrittenAndPassesAfter
   }
 }
 
-TEST_F(DirectedRuns, WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedForItsKey) {
+TEST_F(DirectedRuns, SLOW_WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedForItsKey) {
   const std::string handler = "def handle(n): add('hits'); add('sum')";
   const std::string accepted = "[accept]\n'not-serializable:hits' = 'a statistic'\n";
   const nlohmann::json found = finding(app(handler, accepted));
@@ -143,32 +108,31 @@ TEST_F(DirectedRuns, WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedForIts
               StartsWith("PASS"));
 }
 
-TEST_F(DirectedRuns, ARaceIsFoundBehindManyHarmlessInterleavings) {
-  const nlohmann::json found =
-      finding(app("def handle(n): add('sum'); [call('INCR', 'hits') for _ in range(42)]"));
-  EXPECT_THAT(field_of_each(found.at("differences"), "object"), ElementsAre("sum"));
-  EXPECT_THAT(found.at("cause").get<std::string>(), HasSubstr(" handled POST /"));
-}
-
-TEST_F(DirectedRuns, APassingConfigurationIsComparedOnlyOnRequest) {
+TEST_F(DirectedRuns, SLOW_APassingConfigurationIsComparedOnlyOnRequest) {
   const std::string handler = "def handle(n): add('hits'); call('INCR', 'sum')";
   EXPECT_THAT(result(app(handler, counted)), StartsWith("PASS"));
   EXPECT_THAT(result(app(handler, counted + "[test]\nserializable = true\n")), StartsWith("RISK"));
 }
 
-TEST_F(DirectedRuns, AComparisonThatCouldNotFailIsNoPass) {
-  EXPECT_THAT(result(app("def handle(n): call('GET', 'a'); call('GET', 'b')")),
-              StartsWith("UNKNOWN"));
-  EXPECT_THAT(result(app("def handle(n): add('sum')", "concurrency = 1")), StartsWith("UNKNOWN"));
-  EXPECT_THAT(result(app("def handle(n): call('INCR', 'sum')"), "client-crash"),
-              StartsWith("UNKNOWN"));
-  EXPECT_THAT(
-      result(
-          app("def handle(n): call('SET', 'sum', float(call('GET', 'sum') or 0) + time.time())")),
-      StartsWith("UNKNOWN"));
+TEST_F(DirectedRuns, DataInSqliteBesideRedisCannotPassUntilItIsAccepted) {
+  const std::string handler = R"py(
+import sqlite3
+def handle(n):
+  database = sqlite3.connect('/dev/shm/shared/bank.db', isolation_level=None)
+  database.execute('CREATE TABLE IF NOT EXISTS log (n)')
+  database.execute('INSERT INTO log VALUES (1)')
+  call('INCR', 'sum'))py";
+  const auto test = [&](const std::string& more) {
+    return run_json({"test", app(handler, more), "--quick", "--findings", "none"});
+  };
+  const nlohmann::json result = test("");
+  EXPECT_EQ(result.at("status"), "unknown");
+  EXPECT_THAT(field_of_each(result.at("gaps"), "id"), ElementsAre("uncompared-store"));
+  EXPECT_THAT(result.at("unknown").get<std::string>(), HasSubstr("bank.db"));
+  EXPECT_EQ(test("[accept]\n'not-serializable:bank.db' = 'a log'\n").at("status"), "pass");
 }
 
-TEST_F(DirectedRuns, GeneratedIdsTimesAndRefusalsAreNoDifference) {
+TEST_F(DirectedRuns, SLOW_GeneratedIdsTimesAndRefusalsAreNoDifference) {
   EXPECT_THAT(result(sql_app("CREATE TABLE log (id serial, n int, at timestamp DEFAULT now()); "
                              "CREATE TABLE stock AS SELECT 0 AS sold;",
                              R"py(
@@ -180,7 +144,7 @@ def handle(n):
               StartsWith("PASS"));
 }
 
-TEST_F(DirectedRuns, ARaceInsideAStoredFunctionHasAWindowButNoName) {
+TEST_F(DirectedRuns, SLOW_ARaceInsideAStoredFunctionHasAWindowButNoName) {
   const nlohmann::json found =
       finding(sql_app("CREATE TABLE seats (n int); CREATE FUNCTION sell() RETURNS void LANGUAGE "
                       "sql AS 'INSERT INTO seats SELECT count(*) FROM seats';",

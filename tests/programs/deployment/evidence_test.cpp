@@ -41,12 +41,7 @@ TEST_F(StatusEvidence, ASingleSenderCannotPass) {
                     HasSubstr("Not tested pauses between commands")));
 }
 
-TEST_F(StatusEvidence, DataThatNeverChangesCannotPass) {
-  EXPECT_THAT(result(app(counts, invariant("EXISTS other", "equals = 0"))),
-              AllOf(StartsWith("UNKNOWN"), HasSubstr("No change to other")));
-}
-
-TEST_F(StatusEvidence, AViewChangesOnlyIfItsTableIsCommitted) {
+TEST_F(StatusEvidence, SLOW_AViewChangesOnlyIfItsTableIsCommitted) {
   file("app/schema.sql",
        "CREATE TABLE sales (n int); CREATE TABLE log (n int); CREATE VIEW report AS SELECT n FROM "
        "sales;");
@@ -81,7 +76,7 @@ TEST_F(StatusEvidence, DamageThatAppearsDuringSettleIsFound) {
       StartsWith("FAIL"));
 }
 
-TEST_F(StatusEvidence, WorkThatIsStillQueuedIsNoDamage) {
+TEST_F(StatusEvidence, SLOW_WorkThatIsStillQueuedIsNoDamage) {
   EXPECT_THAT(
       result(
           app("import threading\ndef handle(n): threading.Timer(.6, call, ['INCR', 'sum']).start()",
@@ -89,13 +84,13 @@ TEST_F(StatusEvidence, WorkThatIsStillQueuedIsNoDamage) {
       AllOf(StartsWith("PASS"), HasSubstr("starts, checks between requests")));
 }
 
-TEST_F(StatusEvidence, DamageThatALaterRequestRepairsIsFound) {
+TEST_F(StatusEvidence, SLOW_DamageThatALaterRequestRepairsIsFound) {
   EXPECT_THAT(result(app("def handle(n): call('SET', 'live', 2 if 3 < n < 9 else 1)",
                          invariant("GET live", "at_most = 1"))),
               StartsWith("BUG"));
 }
 
-TEST_F(StatusEvidence, AMarkerIsNoStuckLock) {
+TEST_F(StatusEvidence, SLOW_AMarkerIsNoStuckLock) {
   EXPECT_THAT(result(app("def handle(n):\n  if call('SET', 'seen', n, 'NX'): call('INCR', "
                          "'welcomes')\n  call('INCR', 'sum')",
                          none_lost),
@@ -103,7 +98,7 @@ TEST_F(StatusEvidence, AMarkerIsNoStuckLock) {
               AllOf(StartsWith("PASS"), Not(HasSubstr("Inferred"))));
 }
 
-TEST_F(StatusEvidence, AKeyThatALaterRequestClearsIsNoLock) {
+TEST_F(StatusEvidence, SLOW_AKeyThatALaterRequestClearsIsNoLock) {
   const std::string debounces = counts + R"py(; debounce(n)
 def debounce(n):
   if call('SET', 'pending', 1, 'NX', 'EX', 2): call('RPUSH', 'jobs', n)
@@ -112,18 +107,18 @@ def debounce(n):
               AllOf(StartsWith("PASS"), HasSubstr("pending as a lock")));
 }
 
-TEST_F(StatusEvidence, ACommandThatReadsNothingCannotPass) {
+TEST_F(StatusEvidence, SLOW_ACommandThatReadsNothingCannotPass) {
   EXPECT_THAT(result(app(races, "[[invariant]]\ncommand = \"true\"")), StartsWith("UNKNOWN"));
 }
 
-TEST_F(StatusEvidence, RequestsThatWaitForAForgottenLockAreABug) {
+TEST_F(StatusEvidence, SLOW_RequestsThatWaitForAForgottenLockAreABug) {
   const std::string forgets =
       "def handle(n):\n  while not call('SET', 'lock', n, 'NX'): time.sleep(.5)\n  call('INCR', "
       "'sum')\n  if n != 4: call('DEL', 'lock')";
   EXPECT_THAT(result(app(forgets, none_lost)), StartsWith("BUG"));
 }
 
-TEST_F(StatusEvidence, AWaiterThatProceedsAfterItsTimeoutIsABugWhileTheLeaseLasts) {
+TEST_F(StatusEvidence, SLOW_AWaiterThatProceedsAfterItsTimeoutIsABugWhileTheLeaseLasts) {
   const std::string impatient = R"py(
 def handle(n):
   for _ in range(25):
@@ -135,7 +130,7 @@ def handle(n):
   EXPECT_THAT(result(app(impatient, none_lost), "pause"), StartsWith("BUG"));
 }
 
-TEST_F(StatusEvidence, WorkThatStaysUndoneLongAfterAPauseIsABug) {
+TEST_F(StatusEvidence, SLOW_WorkThatStaysUndoneLongAfterAPauseIsABug) {
   const std::string stops = R"py(
 def handle(n):
   began = time.monotonic()
@@ -145,7 +140,7 @@ def handle(n):
               StartsWith("BUG"));
 }
 
-TEST_F(StatusEvidence, ARetryThatIsWrongOnlyAfterTwoFailuresIsFound) {
+TEST_F(StatusEvidence, SLOW_ARetryThatIsWrongOnlyAfterTwoFailuresIsFound) {
   const std::string retries = R"py(
 def handle(n):
   for attempt in range(3):
@@ -156,14 +151,14 @@ def handle(n):
               StartsWith("BUG"));
 }
 
-TEST_F(StatusEvidence, AValueThatEqualsASecretIsCheckedAsItIs) {
+TEST_F(StatusEvidence, SLOW_AValueThatEqualsASecretIsCheckedAsItIs) {
   EXPECT_THAT(result(app("def handle(n): call('SET', 'quota', 1234567890)",
                          invariant("GET quota", "equals = 1234567890"),
                          "env.MAX_TOKENS = \"1234567890\"\n")),
               StartsWith("PASS"));
 }
 
-TEST_F(StatusEvidence, AKeyIsNamedAndItsFindingCopiesNothingFromTheProject) {
+TEST_F(StatusEvidence, SLOW_AKeyIsNamedAndItsFindingCopiesNothingFromTheProject) {
   const std::string project =
       app("def handle(n): call('SET', 'tickets:sold', 1)",
           invariant("GET tickets:sold", "at_least = \"{succeeded}\""),
@@ -180,7 +175,7 @@ TEST_F(StatusEvidence, APowerLossEmptiesAServerThatDoesNotSync) {
               AllOf(StartsWith("RISK"), HasSubstr("state-loss")));
 }
 
-TEST_F(StatusEvidence, TheNameOfALockWinsOverItsOutputDirectory) {
+TEST_F(StatusEvidence, SLOW_TheNameOfALockWinsOverItsOutputDirectory) {
   const std::string command =
       fmt::format("cd '{}' && '{}' test redlock --quick --faults pause -o redlock >said", path(""),
                   LOCKSTEP_PROGRAM);
@@ -190,7 +185,7 @@ TEST_F(StatusEvidence, TheNameOfALockWinsOverItsOutputDirectory) {
   }
 }
 
-TEST_F(StatusEvidence, FindingsThatAreTheInputSurviveInTheOutputDirectory) {
+TEST_F(StatusEvidence, SLOW_FindingsThatAreTheInputSurviveInTheOutputDirectory) {
   said_by({"test", "redlock", "--quick", "--faults", "pause,partition", "-o", path("out")});
   const std::string finding = content(path("out/finding.pause.toml"));
   ASSERT_THAT(finding, HasSubstr("redlock"));

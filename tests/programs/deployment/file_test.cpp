@@ -96,11 +96,14 @@ TEST(DeploymentFile, TheSchemaKeepsEveryReleasedKey) {
     }
     return keys;
   };
-  const Words released =
-      keys_in(LOCKSTEP_SOURCE_DIR "/tests/released/0cb506f/deployment.schema.json");
-  ASSERT_GT(released.size(), 100U);
-  EXPECT_THAT(keys_in(LOCKSTEP_SOURCE_DIR "/docs/deployment.schema.json"),
-              testing::IsSupersetOf(released));
+  for (const char* schema :
+       {LOCKSTEP_SOURCE_DIR "/tests/released/0cb506f/deployment.schema.json",
+        LOCKSTEP_SOURCE_DIR "/tests/released/55b773c3/deployment.schema.json"}) {
+    const Words released = keys_in(schema);
+    ASSERT_GT(released.size(), 100U);
+    EXPECT_THAT(keys_in(LOCKSTEP_SOURCE_DIR "/docs/deployment.schema.json"),
+                testing::IsSupersetOf(released));
+  }
 }
 
 TEST(DeploymentFile, IsReadAgainOnlyIfAFileThatItNamesHasChanged) {

@@ -45,19 +45,19 @@ while True:
   }
 };
 
-TEST_F(RenewingHolder, ThatRetriesAndStopsWhenItIsRefusedHasOnlyARisk) {
+TEST_F(RenewingHolder, SLOW_ThatRetriesAndStopsWhenItIsRefusedHasOnlyARisk) {
   EXPECT_EQ(status("pass", "return", "connection-reset,pause,long-work"), "risk");
 }
 
-TEST_F(RenewingHolder, ThatStopsRenewingAfterAnErrorHasABug) {
+TEST_F(RenewingHolder, SLOW_ThatStopsRenewingAfterAnErrorHasABug) {
   EXPECT_EQ(status("renews = False", "return", "connection-reset"), "bug");
 }
 
-TEST_F(RenewingHolder, ThatReleasesAfterAnErrorAndKeepsWorkingHasABug) {
+TEST_F(RenewingHolder, SLOW_ThatReleasesAfterAnErrorAndKeepsWorkingHasABug) {
   EXPECT_EQ(status("release()", "return", "connection-reset"), "bug");
 }
 
-TEST_F(RenewingHolder, ThatStillBelievesALeaseAfterItsPauseHasABug) {
+TEST_F(RenewingHolder, SLOW_ThatStillBelievesALeaseAfterItsPauseHasABug) {
   EXPECT_EQ(status("pass", "pass", "pause"), "bug");
 }
 

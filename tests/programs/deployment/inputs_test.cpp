@@ -36,7 +36,7 @@ while True:
   }
 };
 
-TEST_F(Inputs, ARedirectIsFollowedAndIsNoSuccessByItself) {
+TEST_F(Inputs, SLOW_ARedirectIsFollowedAndIsNoSuccessByItself) {
   const std::string more = std::string(listening) + R"([[load]]
 post = "/tickets"
 [[invariant]]
@@ -61,7 +61,7 @@ def handle(method, path):
                              testing::HasSubstr("no request of the load succeeded")));
 }
 
-TEST_F(Inputs, ARedirectToAPageSucceedsOnlyIfTheRequestsChangeData) {
+TEST_F(Inputs, SLOW_ARedirectToAPageSucceedsOnlyIfTheRequestsChangeData) {
   const auto result_if = [&](const char* is_logged_in) {
     return result_of(deploy(cache,
                             web_server(fmt::format(R"(
@@ -81,7 +81,7 @@ at_most = "{succeeded}"
   EXPECT_EQ(result_if("False"), ExitCode::undecided);
 }
 
-TEST_F(Inputs, AnInterimResponseIsNotTheAnswer) {
+TEST_F(Inputs, SLOW_AnInterimResponseIsNotTheAnswer) {
   const std::string app = deploy(cache, web_server(R"(
 def handle(method, path):
     hints = "103 Early Hints\r\n\r\nHTTP/1.1 "
@@ -97,7 +97,7 @@ equals = "{succeeded}"
   EXPECT_EQ(result_of(app), ExitCode::met);
 }
 
-TEST_F(Inputs, OnlyRequestsThatCarryTheirNumberAreExpectedAsItems) {
+TEST_F(Inputs, SLOW_OnlyRequestsThatCarryTheirNumberAreExpectedAsItems) {
   const std::string app = deploy(cache, web_server(R"(
 def handle(method, path):
     if method == "POST": store.rpush("orders", path[1:])
@@ -113,7 +113,7 @@ each = "exactly once"
   EXPECT_EQ(result_of(app), ExitCode::met);
 }
 
-TEST_F(Inputs, AnInvariantReadsTheDatabaseInWhichTheApplicationUsedItsKey) {
+TEST_F(Inputs, SLOW_AnInvariantReadsTheDatabaseInWhichTheApplicationUsedItsKey) {
   const auto result_with = [&](const char* databases, const char* key) {
     return result_of(deploy(
         cache,
@@ -127,7 +127,7 @@ TEST_F(Inputs, AnInvariantReadsTheDatabaseInWhichTheApplicationUsedItsKey) {
   EXPECT_EQ(result_with("[0]", "snet"), ExitCode::undecided);
 }
 
-TEST_F(Inputs, TheSizeOfAKeyThatWasNeverWrittenIsNoEvidence) {
+TEST_F(Inputs, SLOW_TheSizeOfAKeyThatWasNeverWrittenIsNoEvidence) {
   const auto result_with = [&](const char* query) {
     return result_of(deploy(cache, "import redis\nr = redis.Redis(); r.rpush('q', 1); r.lpop('q')",
                             fmt::format("[[invariant]]\nredis = '{}'\nequals = 0\n", query)));
@@ -143,7 +143,7 @@ TEST_F(Inputs, AMisspelledCountIsRefused) {
   EXPECT_THAT(lockstep_with({"run", app}).err, testing::HasSubstr("there is no count {succeded}"));
 }
 
-TEST_F(Inputs, InvariantsCompareTypedValues) {
+TEST_F(Inputs, SLOW_InvariantsCompareTypedValues) {
   EXPECT_EQ(result_of_invariant("sql = 'SELECT id, body FROM mails'\neach = 'at most once'"),
             ExitCode::met);
   EXPECT_EQ(result_of_invariant("sql = 'SELECT body FROM mails'\neach = 'at most once'"),
@@ -152,14 +152,14 @@ TEST_F(Inputs, InvariantsCompareTypedValues) {
             ExitCode::met);
 }
 
-TEST_F(Inputs, NoRowAndACheckThatCannotStartAreNoEvidence) {
+TEST_F(Inputs, SLOW_NoRowAndACheckThatCannotStartAreNoEvidence) {
   EXPECT_EQ(result_of_invariant("sql = 'SELECT id FROM mails WHERE id = 99'\nat_most = 1"),
             ExitCode::undecided);
   EXPECT_EQ(result_of_invariant("command = \"/usr/bin/python3 -c 'import no_such_module'\""),
             ExitCode::undecided);
 }
 
-TEST_F(Inputs, AFileOutsideTheApplicationIsPartOfThePreparedData) {
+TEST_F(Inputs, SLOW_AFileOutsideTheApplicationIsPartOfThePreparedData) {
   const std::string app = deploy("db = \"postgres\"", R"(
 import psycopg2
 with psycopg2.connect("host=db user=postgres") as db:
@@ -195,7 +195,7 @@ while True:
   }
 }
 
-TEST_F(Inputs, PostgresLocksAreReadInEachStyle) {
+TEST_F(Inputs, SLOW_PostgresLocksAreReadInEachStyle) {
   file("app/schema.sql", "CREATE TABLE t (n int PRIMARY KEY); INSERT INTO t VALUES (0);");
   const std::string app = deploy(database, R"py(
 import psycopg2, time
@@ -225,7 +225,7 @@ while True:
   }
 }
 
-TEST_F(Inputs, EventsNameTheirRequestAndCrossHttpBetweenNodes) {
+TEST_F(Inputs, SLOW_EventsNameTheirRequestAndCrossHttpBetweenNodes) {
   const std::string app = deploy(cache, web_server(R"py(
 import urllib.request
 def handle(method, path):

@@ -43,7 +43,7 @@ class InspectedRun : public Deployments {
   }
 };
 
-TEST_F(InspectedRun, ASavedRunHasEveryLineOfEachNodeInFull) {
+TEST_F(InspectedRun, SLOW_ASavedRunHasEveryLineOfEachNodeInFull) {
   const std::string log = content(saved_run(3000) + "/node.app-2.log");
   EXPECT_EQ(std::ranges::count(log, '\n'), 3000);
   EXPECT_THAT(log, HasSubstr("line 2999 " + std::string(400, 'x') + "\n"));
@@ -65,7 +65,7 @@ TEST_F(InspectedRun, AFrozenRunShowsTheDataAndTheFilesOfThatMoment) {
   }
 }
 
-TEST_F(InspectedRun, AStepFreezesTheRunWhenItsRequestHasBeenExecuted) {
+TEST_F(InspectedRun, SLOW_AStepFreezesTheRunWhenItsRequestHasBeenExecuted) {
   const std::string run = saved_run();
   const nlohmann::json steps =
       nlohmann::json::parse(content(run + "/outcome.json")).at("diagnosis").at("steps");
@@ -75,7 +75,7 @@ TEST_F(InspectedRun, AStepFreezesTheRunWhenItsRequestHasBeenExecuted) {
   EXPECT_EQ(frozen.at("probes").at(0).at("output"), nlohmann::json::array({"1"}));
 }
 
-TEST_F(InspectedRun, AWrongRequestToFreezeSaysWhatIsWrongAndWritesNothing) {
+TEST_F(InspectedRun, SLOW_AWrongRequestToFreezeSaysWhatIsWrongAndWritesNothing) {
   const std::string run = saved_run();
   EXPECT_THAT(said_by({"replay", run, "--until", "soon"}), HasSubstr("not a time with a unit"));
   EXPECT_THAT(said_by({"replay", run, "--until", "step:99"}), HasSubstr("the evidence has only"));

@@ -9,7 +9,7 @@ namespace {
 using LeaseProbe = Deployments;
 
 // Kubernetes' leader election behaves like this if a pod's name is its identity.
-TEST_F(LeaseProbe, AHolderThatGetsItsOwnLeaseBackAfterARestartDoesNotShortenIt) {
+TEST_F(LeaseProbe, SLOW_AHolderThatGetsItsOwnLeaseBackAfterARestartDoesNotShortenIt) {
   file("app/server.py", R"(
 import socket, time
 server, owner, end = socket.create_server(("", 7000)), None, 0

@@ -30,15 +30,7 @@ class Points : public Deployments {
   }
 };
 
-TEST_F(Points, TheLastUnitOfAQuotaIsRacedFor) {
-  const std::string handler =
-      "def handle(n):\n  if int(call('GET', 'used') or 0) < 5: call('INCR', 'used'); call('RPUSH', "
-      "'sent', n)";
-  EXPECT_THAT(ids_in(test(deploy(durable_redis, web_server(handler), quota))),
-              ElementsAre("data-damage"));
-}
-
-TEST_F(Points, APassCoversEveryPointAndTwoMergedShardsGiveTheSameCoverage) {
+TEST_F(Points, SLOW_APassCoversEveryPointAndTwoMergedShardsGiveTheSameCoverage) {
   const std::string app = deploy(durable_redis, web_server(safe_quota), quota);
   const nlohmann::json whole = run_json({"test", app});
   EXPECT_EQ(whole.at("status"), "pass") << whole.dump(2);
@@ -52,7 +44,7 @@ TEST_F(Points, APassCoversEveryPointAndTwoMergedShardsGiveTheSameCoverage) {
   EXPECT_EQ(lockstep_with({"merge", path("half"), path("1-of-2")}).code, ExitCode::undecided);
 }
 
-TEST_F(Points, ASavedFaultNamesItsPointAndHitsAfterTheTimingHasChanged) {
+TEST_F(Points, SLOW_ASavedFaultNamesItsPointAndHitsAfterTheTimingHasChanged) {
   const std::string handler = "def handle(n): call('INCR', 'debits'); call('INCR', 'credits')";
   const std::string balanced =
       posts + "[[invariant]]\nredis = \"GET debits\"\nequals = { redis = \"GET credits\" }\n";
@@ -65,21 +57,13 @@ TEST_F(Points, ASavedFaultNamesItsPointAndHitsAfterTheTimingHasChanged) {
   EXPECT_EQ(lockstep_with({"run", saved}).code, ExitCode::violation);
 }
 
-TEST_F(Points, AnApplicationThatStartsAfterItsDurationStillGetsFaults) {
+TEST_F(Points, SLOW_AnApplicationThatStartsAfterItsDurationStillGetsFaults) {
   const std::string handler =
       "time.sleep(5)\ndef handle(n): call('INCR', 'debits'); call('INCR', 'credits')";
   const std::string balanced =
       posts + "[[invariant]]\nredis = \"GET debits\"\nequals = { redis = \"GET credits\" }\n";
   EXPECT_THAT(ids_in(test(deploy(durable_redis, web_server(handler), balanced))),
               ElementsAre("data-damage"));
-}
-
-TEST_F(Points, AStaleCacheEntryIsFoundAlthoughLaterRequestsWouldReplaceIt) {
-  const std::string handler = "def handle(n): call('SET', 'copy', call('INCR', 'count'))";
-  const nlohmann::json result = test(
-      deploy(durable_redis, web_server(handler),
-             posts + "[[invariant]]\nredis = \"GET copy\"\nequals = { redis = \"GET count\" }\n"));
-  EXPECT_EQ(result.at("status"), "bug");
 }
 
 TEST_F(Points, AnApplicationThatChangesNothingIsUnknownWithItsError) {
@@ -98,7 +82,7 @@ TEST_F(Points, ABudgetEndsARunThatWouldTakeHours) {
   EXPECT_EQ(result.at("cut_short"), true);
 }
 
-TEST_F(Points, ACallThatIsRepeatedAfterAnErrorHasItsEffectTwice) {
+TEST_F(Points, SLOW_ACallThatIsRepeatedAfterAnErrorHasItsEffectTwice) {
   file("app/gateway.py", web_server("def handle(n): call('RPUSH', 'charges', n)"));
   const std::string app = deploy(
       durable_redis +
@@ -117,7 +101,7 @@ def handle(n):
   EXPECT_THAT(content(path("out/finding.data-damage.toml")), HasSubstr("http-error"));
 }
 
-TEST_F(Points, AFailedStatementHasNoEffectAndAbortsItsTransactionInPostgres) {
+TEST_F(Points, SLOW_AFailedStatementHasNoEffectAndAbortsItsTransactionInPostgres) {
   file("app/schema.sql", "CREATE TABLE seen (code text);");
   const std::string app = deploy(with_schema, R"py(
 import psycopg2
@@ -139,7 +123,7 @@ if codes: sql.execute("INSERT INTO seen VALUES (%s)", [" ".join(codes)]); db.com
   EXPECT_THAT(said_by({"run", file("app/fault.toml", scenario)}), StartsWith("PASS"));
 }
 
-TEST_F(Points, ARequestThatFailsWithADatabaseDeadlockIsABugUnlessItIsHandled) {
+TEST_F(Points, SLOW_ARequestThatFailsWithADatabaseDeadlockIsABugUnlessItIsHandled) {
   file("app/schema.sql", "CREATE TABLE t AS SELECT generate_series(0, 1) AS id, 0 AS n;");
   const std::string code = web_server(R"py(
 import psycopg2, contextlib

@@ -56,7 +56,7 @@ at_least = "{succeeded}"
 at_most = "{succeeded} + {unknown}"
 )";
 
-TEST_F(Deployments, ACorrectLockIsInferredAndIsOnlyARisk) {
+TEST_F(Deployments, SLOW_ACorrectLockIsInferredAndIsOnlyARisk) {
   const std::string app = deploy(redis, server_with("def handle(n): locked(add)"), counted);
   EXPECT_THAT(said_by({"run", app}),
               AllOf(StartsWith("PASS"), HasSubstr("lock on cache-1 (SET NX, lease 4 s)"),
@@ -64,7 +64,7 @@ TEST_F(Deployments, ACorrectLockIsInferredAndIsOnlyARisk) {
   EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("4 s lease on lock expired")));
 }
 
-TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
+TEST_F(Deployments, SLOW_EachGapInTheLockingIsABugWithItsOwnCause) {
   for (const auto& [handler, cause] :
        {std::pair("def handle(n): add()", "Neither held a lock"),
         std::pair("def handle(n): k = socket.gethostname(); acquire(k); add(); call('DEL', k)",
@@ -78,7 +78,7 @@ TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
   }
 }
 
-TEST_F(Deployments, TheCauseIsTheRaceThatFirstBrokeTheInvariant) {
+TEST_F(Deployments, SLOW_TheCauseIsTheRaceThatFirstBrokeTheInvariant) {
   // Each pair of requests races for the quota, but only the last pair can exceed it.
   const std::string app =
       deploy(redis, server_with(R"(
@@ -96,10 +96,10 @@ TEST_F(Deployments, AFaultOfAProgramWithoutLocksIsNotCalledUseless) {
   const std::string app =
       deploy(redis, server_with("def handle(n): call('INCR', 'count')"), counted);
   EXPECT_THAT(said_by({"run", app, "--faults", "gc-pause", "--fault-every", "1s"}),
-              Not(HasSubstr("tested nothing")));
+              testing::AllOf(testing::StartsWith("PASS"), Not(HasSubstr("tested nothing"))));
 }
 
-TEST_F(Deployments, TheFixedProgramPassesTheSavedRun) {
+TEST_F(Deployments, SLOW_TheFixedProgramPassesTheSavedRun) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   said_by({"test", app, "--runs", "1", "-o", path("out")});
   EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("FAIL"));
@@ -107,7 +107,7 @@ TEST_F(Deployments, TheFixedProgramPassesTheSavedRun) {
   EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("PASS"));
 }
 
-TEST_F(Deployments, AFindingsPageHasItsStatusAndALaneForEachRequest) {
+TEST_F(Deployments, SLOW_AFindingsPageHasItsStatusAndALaneForEachRequest) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   said_by({"test", app, "--runs", "1", "-o", path("out")});
   for (const char* page : {"out/finding.data-damage.html", "out/index.html"}) {
@@ -118,20 +118,20 @@ TEST_F(Deployments, AFindingsPageHasItsStatusAndALaneForEachRequest) {
   EXPECT_THAT(content(path("out/index.html")), HasSubstr("<h1>app</h1>"));
 }
 
-TEST_F(Deployments, AReleaseWithoutACheckOfTheOwnerIsABugAsItIsForAModel) {
+TEST_F(Deployments, SLOW_AReleaseWithoutACheckOfTheOwnerIsABugAsItIsForAModel) {
   const std::string app =
       deploy(redis, server_with("def handle(n): acquire(); add(); call('DEL', 'lock')"), counted);
   EXPECT_EQ(run_json({"test", app, "--quick", "--faults", "pause"}).at("findings").at(0).at("id"),
             "foreign-release");
 }
 
-TEST_F(Deployments, ALeaseShorterThanTheWorkIsABugBecauseItNeedsNoFault) {
+TEST_F(Deployments, SLOW_ALeaseShorterThanTheWorkIsABugBecauseItNeedsNoFault) {
   const std::string app = deploy(redis, server_with("def handle(n): locked(add, ms=100)"), counted);
   EXPECT_THAT(tested(app),
               AllOf(StartsWith("BUG"), HasSubstr("without any fault"), HasSubstr("100 ms lease")));
 }
 
-TEST_F(Deployments, ACrashBetweenSetnxAndExpireIsADeadlock) {
+TEST_F(Deployments, SLOW_ACrashBetweenSetnxAndExpireIsADeadlock) {
   const std::string app = deploy(redis, server_with(R"(
 while True:
     while call("SETNX", "lock", 1) != "1": time.sleep(0.5)
@@ -140,7 +140,7 @@ while True:
   EXPECT_THAT(tested(app), AllOf(StartsWith("BUG"), HasSubstr("without an expiry")));
 }
 
-TEST_F(Deployments, AReplicaThatNeverRecoversIsABug) {
+TEST_F(Deployments, SLOW_AReplicaThatNeverRecoversIsABug) {
   const std::string app = deploy(redis, server_with(R"py(
 sha = call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])")
 def handle(n):
@@ -151,7 +151,7 @@ def handle(n):
               AllOf(StartsWith("BUG"), HasSubstr("did not recover"), HasSubstr("NOSCRIPT")));
 }
 
-TEST_F(Deployments, JobsAreCountedAgainstTheRequestsThatSucceeded) {
+TEST_F(Deployments, SLOW_JobsAreCountedAgainstTheRequestsThatSucceeded) {
   const std::string once =
       load + "[[invariant]]\nredis = \"LRANGE done 0 -1\"\neach = \"exactly once\"\n";
   for (const auto& [times, result] :
@@ -163,7 +163,7 @@ TEST_F(Deployments, JobsAreCountedAgainstTheRequestsThatSucceeded) {
   }
 }
 
-TEST_F(Deployments, AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
+TEST_F(Deployments, SLOW_AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
   const std::string code =
       server_with("call('SET', 'ok', 0); time.sleep(1); call('SET', 'ok', 1); exit()");
   const std::string invariant = "[[invariant]]\nredis = \"GET ok\"\n";
@@ -172,7 +172,7 @@ TEST_F(Deployments, AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
               StartsWith("FAIL"));
 }
 
-TEST_F(Deployments, AFaultMayHitTheOnlyRequestThatCanSucceed) {
+TEST_F(Deployments, SLOW_AFaultMayHitTheOnlyRequestThatCanSucceed) {
   const auto tested_with_status = [this](const std::string& status) {
     const std::string app = deploy(redis,
                                    server_with("def handle(n): return " + status +
@@ -184,7 +184,7 @@ TEST_F(Deployments, AFaultMayHitTheOnlyRequestThatCanSucceed) {
   EXPECT_THAT(tested_with_status("500"), StartsWith("UNKNOWN"));
 }
 
-TEST_F(Deployments, WhatWasNotObservedIsNeverAPass) {
+TEST_F(Deployments, SLOW_WhatWasNotObservedIsNeverAPass) {
   EXPECT_THAT(said_by({"run", deploy(redis, server_with("def handle(n): return 404"), counted)}),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("no request of the load succeeded")));
   EXPECT_THAT(tested(deploy(redis, server_with("def handle(n): add()"),
@@ -197,7 +197,7 @@ TEST_F(Deployments, WhatWasNotObservedIsNeverAPass) {
               HasSubstr("did not listen on TCP port 8000"));
 }
 
-TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {
+TEST_F(Deployments, SLOW_ASavedFailureReplaysAfterTheApplicationHasMoved) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   ASSERT_EQ(lockstep_with({"run", app, "-o", path("app/out")}).code, ExitCode::violation);
   EXPECT_THAT(content(path("app/out/timeline.html")),
@@ -206,7 +206,7 @@ TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {
   EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("SET count"));
 }
 
-TEST_F(Deployments, ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {
+TEST_F(Deployments, SLOW_ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   lockstep_with({"sweep", app, "--runs", "2", "--faults", "none", "--no-shrink", "--campaign",
                  path("a.sqlite")});
@@ -217,7 +217,7 @@ TEST_F(Deployments, ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {
   EXPECT_THAT(content(path("out/base.toml")), HasSubstr("all are counted"));
 }
 
-TEST_F(Deployments, LogPatternsGiveTheHoldsOfAnEncryptedConnection) {
+TEST_F(Deployments, SLOW_LogPatternsGiveTheHoldsOfAnEncryptedConnection) {
   const std::string make = fmt::format(
       "cd '{}' && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem "
       "-out cert.pem 2>/dev/null",
@@ -240,7 +240,7 @@ equals = 2
   EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("PASS"), HasSubstr("2 acquisitions")));
 }
 
-TEST_F(Deployments, PostgresLocksAreInferredAndAChangedSchemaIsPreparedAgain) {
+TEST_F(Deployments, SLOW_PostgresLocksAreInferredAndAChangedSchemaIsPreparedAgain) {
   const std::string app = deploy(postgres, R"py(
 import psycopg2, time
 db = psycopg2.connect("host=db user=postgres")

@@ -40,18 +40,18 @@ TEST_F(ServerFailures, AnAbortAfterARestartFailsAlthoughTheNextStartSucceeds) {
               AllOf(StartsWith("FAIL"), HasSubstr("db-1 aborted")));
 }
 
-TEST_F(ServerFailures, OneExitWithAnErrorIsNoFailure) {
+TEST_F(ServerFailures, SLOW_OneExitWithAnErrorIsNoFailure) {
   EXPECT_THAT(after_crash("if restarted: os.remove(mark); sys.exit('no peer yet')"),
               StartsWith("PASS"));
 }
 
-TEST_F(ServerFailures, AServerThatNeverStartsAgainFails) {
+TEST_F(ServerFailures, SLOW_AServerThatNeverStartsAgainFails) {
   EXPECT_THAT(after_crash("if restarted: sys.exit('the journal is empty')"),
               AllOf(StartsWith("FAIL"), HasSubstr("could not start again"),
                     HasSubstr("the journal is empty")));
 }
 
-TEST_F(ServerFailures, AnEndlessExchangeOfMessagesEndsTheRun) {
+TEST_F(ServerFailures, SLOW_AnEndlessExchangeOfMessagesEndsTheRun) {
   EXPECT_THAT(after_crash(R"(
 wire = socket.socket(type=socket.SOCK_DGRAM)
 wire.bind(("", 7000))

@@ -44,7 +44,7 @@ time.sleep(100)
 )";
 };
 
-TEST_F(WindowLines, InPythonTheyCallTheHelperAndTheDigestStays) {
+TEST_F(WindowLines, SLOW_InPythonTheyCallTheHelperAndTheDigestStays) {
   if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
   file("app/main.py", python);
   EXPECT_EQ(lines_of("/usr/bin/python3 main.py"), "main.py:6 main.py:7 ");
@@ -53,7 +53,7 @@ TEST_F(WindowLines, InPythonTheyCallTheHelperAndTheDigestStays) {
   EXPECT_THAT(said_by({"replay", path("out")}), testing::StartsWith("reproduced"));
 }
 
-TEST_F(WindowLines, AReplayThatDiffersGivesNoneAndSaysWhy) {
+TEST_F(WindowLines, SLOW_AReplayThatDiffersGivesNoneAndSaysWhy) {
   if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
   file("app/main.py", python);
   ASSERT_EQ(lines_of("/usr/bin/python3 main.py"), "main.py:6 main.py:7 ");
@@ -65,7 +65,7 @@ TEST_F(WindowLines, AReplayThatDiffersGivesNoneAndSaysWhy) {
   for (const auto& [event, stack] : outcome.stacks) EXPECT_TRUE(stack.frames.empty());
 }
 
-TEST_F(WindowLines, AnInstalledApplicationHasThemInItsPackage) {
+TEST_F(WindowLines, SLOW_AnInstalledApplicationHasThemInItsPackage) {
   if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
   std::filesystem::create_directories(path("app/site-packages"));
   file("app/site-packages/shop.py", python);
@@ -90,7 +90,7 @@ int main() {
   EXPECT_EQ(lines_of("./main"), "main.cpp:9 main.cpp:10 ");
 }
 
-TEST_F(WindowLines, NodeHasThem) {
+TEST_F(WindowLines, SLOW_NodeHasThem) {
   if (!deployment::is_installed("node")) GTEST_SKIP() << "needs the runtime of node";
   file("app/main.js", R"(const wire = require('net').connect(6379, 'cache', async () => {
   const count = await call('INCRBY count 0');
@@ -110,7 +110,7 @@ sleep(100);)");
   EXPECT_EQ(lines_of("php main.php"), "main.php:2 main.php:4 ");
 }
 
-TEST_F(WindowLines, TheJvmHasThem) {
+TEST_F(WindowLines, SLOW_TheJvmHasThem) {
   if (!deployment::is_installed("javac")) GTEST_SKIP() << "needs the runtime of javac";
   const std::string source = file("app/Main.java", R"(class Main {
   public static void main(String[] words) throws Exception {

@@ -72,14 +72,14 @@ steps = [{ post = "/carts", body = '{"n": {n}}', capture.cart = "header:Location
             HasSubstr("\"once\" holds"), HasSubstr("Full test at least")));
 }
 
-TEST_F(Traffic, ADryRunWithoutAnInvariantAnnouncesTheComparisonWithSerialOrders) {
+TEST_F(Traffic, SLOW_ADryRunWithoutAnInvariantAnnouncesTheComparisonWithSerialOrders) {
   const std::string app = serve(payments, "def handle(request, body): return charge('one')",
                                 "[[load]]\npost = \"/\"\n");
   EXPECT_THAT(said_by({"test", app, "--dry-run"}),
               AllOf(StartsWith("READY"), HasSubstr("Full test compares overlapping requests")));
 }
 
-TEST_F(Traffic, ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {
+TEST_F(Traffic, SLOW_ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {
   const std::string app = serve(
       payments, "def handle(request, body): return 200, '{}', {}",
       "[[load]]\npost = \"/\"\nsetup = { post = \"/login\", capture.token = \"json:token\" }\n" +
@@ -90,7 +90,7 @@ TEST_F(Traffic, ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {
   EXPECT_EQ(run_json({"test", app, "--dry-run"}).at("status"), "unknown");
 }
 
-TEST_F(Traffic, ADryRunShowsWhyAProgramExitedOnceAndNamesTheMissingVariable) {
+TEST_F(Traffic, SLOW_ADryRunShowsWhyAProgramExitedOnceAndNamesTheMissingVariable) {
   const std::string app = serve(payments, "import os\nos.getenv('URL')\nos.environ['API_URL']",
                                 "[[load]]\npost = \"/\"\n" + charged_once);
   const nlohmann::json result = run_json({"test", app, "--dry-run"});
@@ -100,7 +100,7 @@ TEST_F(Traffic, ADryRunShowsWhyAProgramExitedOnceAndNamesTheMissingVariable) {
               testing::ElementsAre(HasSubstr("Add env.API_URL = ")));
 }
 
-TEST_F(Traffic, IdsFromASmallPoolMakeRequestsCollide) {
+TEST_F(Traffic, SLOW_IdsFromASmallPoolMakeRequestsCollide) {
   const auto result_with = [&](const std::string& keys) {
     return said_by(
         {"run", serve(payments, "def handle(request, body): return charge(request.path[1:])",
@@ -111,7 +111,7 @@ TEST_F(Traffic, IdsFromASmallPoolMakeRequestsCollide) {
               testing::ContainsRegex("^FAIL.*(ann|bob) occurs"));
 }
 
-TEST_F(Traffic, ARetriedRequestChargesTwiceUnlessItsKeyReachesTheProvider) {
+TEST_F(Traffic, SLOW_ARetriedRequestChargesTwiceUnlessItsKeyReachesTheProvider) {
   const auto result_with = [&](const std::string& headers) {
     return run_json(
         {"test",
@@ -128,7 +128,7 @@ TEST_F(Traffic, ARetriedRequestChargesTwiceUnlessItsKeyReachesTheProvider) {
             "pass");
 }
 
-TEST_F(Traffic, AStubAnswersAsConfiguredAndCountsOnlyCallsThatSucceeded) {
+TEST_F(Traffic, SLOW_AStubAnswersAsConfiguredAndCountsOnlyCallsThatSucceeded) {
   const auto result_with = [&](const std::string& route, const std::string& count) {
     return said_by({"run", serve("payments = { kind = \"http\", routes = [" + route + "] }",
                                  "def handle(request, body): return (200 if charge(1)[:2] in "
@@ -143,7 +143,7 @@ TEST_F(Traffic, AStubAnswersAsConfiguredAndCountsOnlyCallsThatSucceeded) {
   EXPECT_THAT(result_with(R"({ post = "/*", status = 402 })", "1"), StartsWith("FAIL"));
 }
 
-TEST_F(Traffic, NoFileOrOutputHasASecretAndTheSavedRunStillRepeats) {
+TEST_F(Traffic, SLOW_NoFileOrOutputHasASecretAndTheSavedRunStillRepeats) {
   file("app/.env", "FILE_KEY=HUSH-file\n");
   const std::string app = serve("cache = \"redis\"\n" + payments, R"py(
 import redis

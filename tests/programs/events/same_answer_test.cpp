@@ -280,31 +280,31 @@ void expect_same_answer(std::uint64_t seed, const Edits& edits) {
   for (std::size_t i = 0; i < edited.size(); ++i) RC_ASSERT(edited[i] == original[i]);
 }
 
-RC_GTEST_PROP(SameAnswer, WithCommandsInLowerCase, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_WithCommandsInLowerCase, (std::uint64_t seed)) {
   expect_same_answer(seed, {.lower_case = true});
 }
 
-RC_GTEST_PROP(SameAnswer, WithUnlinkForDel, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_WithUnlinkForDel, (std::uint64_t seed)) {
   expect_same_answer(seed, {.unlink = true});
 }
 
-RC_GTEST_PROP(SameAnswer, WithPreparedStatements, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_WithPreparedStatements, (std::uint64_t seed)) {
   expect_same_answer(seed, {.prepared = true});
 }
 
-RC_GTEST_PROP(SameAnswer, WithOtherValues, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_WithOtherValues, (std::uint64_t seed)) {
   expect_same_answer(seed, {.odd_values = true});
 }
 
-RC_GTEST_PROP(SameAnswer, WithRenamedKeysAndTables, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_WithRenamedKeysAndTables, (std::uint64_t seed)) {
   expect_same_answer(seed, {.renamed = true});
 }
 
-RC_GTEST_PROP(SameAnswer, ThroughAProxy, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_ThroughAProxy, (std::uint64_t seed)) {
   expect_same_answer(seed, {.proxy = true});
 }
 
-RC_GTEST_PROP(SameAnswer, BesideAnUnrelatedLock, (std::uint64_t seed)) {
+RC_GTEST_PROP(SameAnswer, SLOW_BesideAnUnrelatedLock, (std::uint64_t seed)) {
   expect_same_answer(seed, {.unrelated_lock = true});
 }
 

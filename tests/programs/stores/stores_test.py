@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 """stores_test.py LOCKSTEP [TEST...]: stores behind TLS, behind a unix socket, and in SQLite."""
 import json
 import os
@@ -9,6 +9,9 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+from slow import slow  # noqa: E402
 
 LOCKSTEP = sys.argv.pop(1)
 TLS = 'tls = { cert = "cert.pem", key = "key.pem" }'
@@ -104,9 +107,11 @@ class Tls(Case):
             requests = self.requests(counter("rediss://db " + client, service))
             self.assertRegex(requests, rf"(?s)INCRBY count 1 -> \d.*SET TLSv1.{version}")
 
+    @slow
     def test_a_server_with_its_own_command_needs_only_its_key(self):
         self.assertIn("INCRBY", self.requests(self.own_server(', tls.key = "key.pem"')))
 
+    @slow
     def test_without_the_key_the_result_says_that_it_is_not_read(self):
         self.assertIn("cannot read a connection to db", self.said(self.own_server("")))
 
@@ -114,10 +119,12 @@ class Tls(Case):
         self.assertRegex(self.said(self.own_server(', tls.key = "other-key.pem"')),
                          "^UNKNOWN.*key does not belong")
 
+    @slow
     def test_a_client_still_rejects_a_certificate_that_it_does_not_trust(self):
         service = 'kind = "redis", tls = { cert = "other-cert.pem", key = "other-key.pem" }'
         self.assertIn("CERTIFICATE_VERIFY_FAILED", self.said(counter("rediss://db", service)))
 
+    @slow
     def test_a_connection_with_a_client_certificate_stays_encrypted(self):
         service = (f'kind = "redis", {TLS}, '
                    'args = ["--tls-auth-clients", "yes", "--tls-ca-cert-file", "cert.pem"]')
@@ -127,6 +134,7 @@ class Tls(Case):
             self.assertRegex(self.said(project), "^PASS.*cannot read")
         self.assertRegex(self.said("read_tls = false\n" + project), "^PASS.*cannot read")
 
+    @slow
     def test_postgres_accepts_scram_with_channel_binding(self):
         (self.directory / "scram.sql").write_text(SCHEMA + """
             CREATE ROLE bound SUPERUSER LOGIN PASSWORD 'sesame';
@@ -168,10 +176,12 @@ class Sqlite(Case):
         finding = self.result(on_sqlite("racy"), "pause", "bug")["findings"][0]
         self.assertIn("BEGIN IMMEDIATE", finding["fix"]["text"])
 
+    @slow
     def test_a_crash_between_two_commits_is_a_bug(self):
         finding = self.result(on_sqlite("split", "DELETE"), "client-crash", "bug")["findings"][0]
         self.assertIn("one transaction", finding["fix"]["text"])
 
+    @slow
     def test_one_transaction_passes(self):
         self.result(on_sqlite("right"), "client-crash", "pass")
 
@@ -179,6 +189,7 @@ class Sqlite(Case):
         self.assertRegex(self.said(on_sqlite("right", query="SELECT date() = '2023-11-14'")),
                          "^PASS")
 
+    @slow
     def test_a_query_that_cannot_be_answered_says_why(self):
         for change, why in (({"invariant": 'sqlite = "card.db"'}, "application uses cards.db"),
                             ({"app": "replicas = 2"}, "each replica has its own"),

@@ -6,6 +6,7 @@
 
 #include "harness/shrink.hpp"
 #include "tests/programs/workers/workers.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -107,12 +108,14 @@ TEST_P(Examples, AreDeterministic) {
   EXPECT_EQ(run_it().digest, run_it().digest);
 }
 
-INSTANTIATE_TEST_SUITE_P(In, Examples, testing::ValuesIn(examples),
+INSTANTIATE_TEST_SUITE_P(In, Examples,
+                         testing::ValuesIn(tests::first_of<Example>(1, {std::begin(examples),
+                                                                        std::end(examples)})),
                          [](const auto& each) { return std::string(each.param.language); });
 
 /// Go's runtime seeds the order of maps, `select` and math/rand in ways that change between
 /// releases.
-TEST_F(Workers, AGoProgramReplaysWithTheToolchainInPath) {
+TEST_F(Workers, SLOW_AGoProgramReplaysWithTheToolchainInPath) {
   const std::string program = own_file();
   std::ofstream(program + ".go") << R"(package main
 import ("crypto/rand"; "fmt"; "io"; mrand "math/rand"; "net/http"; "runtime"; "strings"; "time")
@@ -146,7 +149,7 @@ func main() {
 /// Shrinking takes many runs, so it is tested in one language only.
 class ShrunkExample : public Examples {};
 
-TEST_P(ShrunkExample, KeepsOnlyTheFaultThatMatters) {
+TEST_P(ShrunkExample, SLOW_KeepsOnlyTheFaultThatMatters) {
   scenario.faults = {pause(1s, 2), pause(15s, 3), pause(2s, 5)};
   (void)run_it();
   const auto small =

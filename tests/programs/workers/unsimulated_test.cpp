@@ -32,7 +32,7 @@ def acquire(key, *ttl):
   EXPECT_THAT(outcome.gave_up, HasSubstr("CPU time"));
 }
 
-TEST_F(Workers, ComputingWithinTheLeasePasses) {
+TEST_F(Workers, SLOW_ComputingWithinTheLeasePasses) {
   scenario.lock_settings.put("service", std::string("redis"));
   const Outcome outcome = run_python(computes_under_lease(3'600'000));
   EXPECT_EQ(result(outcome, "belief-exclusion"), "pass");

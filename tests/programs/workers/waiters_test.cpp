@@ -32,7 +32,7 @@ for lock in "ab" if me == "client-1" else "ba":
   EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
 }
 
-TEST_F(Workers, ADeadlockIsFoundWhileAnotherLockIsInUse) {
+TEST_F(Workers, SLOW_ADeadlockIsFoundWhileAnotherLockIsInUse) {
   LOCKSTEP_NEEDS_A_DISK();
   scenario.lock_settings.put("service", std::string("redis"));
   scenario.duration = 5s;
