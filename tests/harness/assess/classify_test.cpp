@@ -72,6 +72,32 @@ class FailedRun {
     return *this;
   }
 
+  /// After `with_expiry_of`, the first holder's release removes the grant of the second.
+  FailedRun& with_late_release() {
+    log_->grants.at(1).hold.deleted_by = log_->grants.at(0).hold.release;
+    return *this;
+  }
+
+  /// The first holder dies with this message, and no property is violated.
+  FailedRun& with_only_an_exit(std::string text) {
+    outcome_.verdicts.clear();
+    Op& acquire = outcome_.record.history.emplace_back();
+    acquire.process = 0;
+    acquire.f = "acquire";
+    acquire.type = OpType::ok;
+    outcome_.program_errors = {
+        {.node = "app-1", .ending = "exited with code 1", .text = std::move(text), .at = at(9s)}};
+    return *this;
+  }
+
+  /// After `with_invariant_on`, items are missing, although a request succeeded at that time.
+  FailedRun& with_items_missing_despite_success_at(Duration sent) {
+    ApplicationLog& application = outcome_.record.application;
+    application.invariants = {{.name = "all are done", .lacks_items = true}};
+    application.requests = {{at(sent), "app-1", "POST /", RequestResult::succeeded}};
+    return *this;
+  }
+
   FailedRun& with_statement_timeout() {
     log_->events.push_back({.has_timeout = true});
     return *this;
@@ -155,6 +181,39 @@ TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
             "risk pause");
   EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("throttle", false).result(type),
             "bug data-damage");
+}
+
+TEST(Classifier, APauseExcusesTheExpiryButNotAReleaseOfTheNextGrant) {
+  FailedRun run("belief-exclusion");
+  run.after(fault("gc-pause", "app-1", 7s)).with_expiry_of("job", true);
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk pause");
+  EXPECT_EQ(run.with_late_release().result(program_with(GrantLifetime::lease)),
+            "bug foreign-release");
+}
+
+TEST(Classifier, AnExitWithAnErrorIsABugUnlessACallWasMadeToFail) {
+  const LockType type = program_with(GrantLifetime::lease);
+  const auto exits_with = [](const char* text) {
+    return FailedRun("invariants").with_only_an_exit(text);
+  };
+  EXPECT_EQ(exits_with("KeyError").result(type), "bug program-error");
+  EXPECT_EQ(exits_with("KeyError").after(fault("gc-pause", "app-1", 1s)).result(type),
+            "bug program-error");
+  EXPECT_EQ(exits_with("KeyError").after(fault("connection-reset", "app-1")).result(type),
+            "nothing");
+  EXPECT_EQ(exits_with("").result(type), "nothing");
+}
+
+TEST(Classifier, APauseDoesNotExcuseWorkThatStaysUndoneAfterIt) {
+  const auto result_if_last_request_is_at = [](Duration sent) {
+    return FailedRun("invariants")
+        .after(fault("gc-pause", "app-1", 7s))
+        .with_invariant_on("sum")
+        .with_items_missing_despite_success_at(sent)
+        .result(program_with(GrantLifetime::lease));
+  };
+  EXPECT_EQ(result_if_last_request_is_at(5s), "risk pause");
+  EXPECT_EQ(result_if_last_request_is_at(15s), "bug data-damage");
 }
 
 TEST(Classifier, AFaultAfterTheViolationExcusesNothing) {

@@ -98,6 +98,38 @@ TEST(ProgramPlan, PausesAndPartitionsAHolderBeyondItsLease) {
   }
 }
 
+TEST(ProgramPlan, InterruptsAHolderInEveryWay) {
+  const std::vector<Trial> trials = trials_for(*plan_for_fake(), counts_under_lock);
+  for (const Condition& condition :
+       {conditions::client_crash, conditions::sigterm, conditions::connection_reset,
+        conditions::server_restart, conditions::server_clock, conditions::client_clock,
+        conditions::long_work})
+    EXPECT_THAT(statements_hit(trials, condition), Contains("GET sum")) << condition.summary;
+}
+
+TEST(ProgramPlan, MakesJumpsOutagesAndSlowWorkOutlastTheLease) {
+  const std::vector<Trial> trials = trials_for(*plan_for_fake(), counts_under_lock);
+  for (const Condition& condition : {conditions::server_clock, conditions::client_clock,
+                                     conditions::outage, conditions::long_work}) {
+    const std::vector<Attempt> attempts = attempts_of(trials, condition);
+    EXPECT_FALSE(attempts.empty()) << condition.summary;
+    for (const Attempt& attempt : attempts) {
+      const Fault& fault = attempt.main.fault;
+      EXPECT_GT(std::max(fault.lasts, Duration(fault.amount)), lease_of_app) << condition.summary;
+    }
+  }
+}
+
+TEST(ProgramPlan, KeepsASlowHolderWithinItsLease) {
+  const std::vector<Attempt> attempts =
+      attempts_of(trials_for(*plan_for_fake(), counts_under_lock), conditions::slow_holder);
+  ASSERT_FALSE(attempts.empty());
+  for (const Attempt& attempt : attempts) {
+    EXPECT_GT(attempt.main.fault.lasts, lease_of_app / 2);
+    EXPECT_LT(attempt.main.fault.lasts, lease_of_app);
+  }
+}
+
 TEST(ProgramPlan, CrashesBeforeAndAfterACommitButNotInsideItsTransaction) {
   const std::set<std::string> crashes = statements_hit(
       trials_for(*plan_for_fake(), transfers_in_transaction), conditions::client_crash);

@@ -121,7 +121,7 @@ say("holds")
 in_threads(add_one, 1, 2)
 say("releases")
 )");
-  EXPECT_THAT(diagnosis.fix.text, testing::Not(HasSubstr("Hold the lock")));
+  EXPECT_EQ(diagnosis.fix.text, "");
 }
 
 TEST_F(ProgramDiagnosis, ShowsTheRefusalThatAClientIgnored) {
