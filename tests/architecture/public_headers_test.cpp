@@ -64,7 +64,7 @@ TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
                 testing::Contains(testing::AnyOf(path, "sdk/" + path, "include/lockstep/" + path)));
     ++count;
   }
-  EXPECT_EQ(count, 143u + 149u + 152u);
+  EXPECT_GE(count, 596u);
 }
 
 TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {

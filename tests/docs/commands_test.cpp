@@ -10,6 +10,7 @@
 #include "tests/docs/json_fields.hpp"
 #include "tests/docs/page.hpp"
 #include "tests/docs/released_wording.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep::pages {
 namespace {
@@ -62,12 +63,17 @@ bool is_acceptable_exit(const std::string& command, int code) {
 }
 
 /// Runs what a tutorial's output suggests, in a copy of the directory so that the page is not
-/// affected. A command that the page runs itself is not repeated.
+/// affected. A command that the page runs itself is not repeated. Most are whole tests, so without
+/// --long only their flags are checked.
 void expect_suggestions_work(const std::string& output, const std::string& page,
                              CommandRunner& runner, std::set<std::string>& tried) {
   for (const std::string& command : suggested_commands(output)) {
     const std::string own_line = "$ " + command.substr(command.rfind("lockstep "));
     if (page.find(own_line) != std::string::npos || !tried.insert(command).second) continue;
+    if (!tests::is_long()) {
+      EXPECT_EQ(check_lockstep_usage(command.substr(command.rfind("lockstep "))), "");
+      continue;
+    }
     const Said result = runner.run_in_copy(command);
     // A draft's dry run cannot pass yet, but it must run.
     const bool is_draft = command.ends_with("--dry-run") && result.code == 2;

@@ -73,7 +73,7 @@ TEST_F(PlainEnglish, EveryListUsesStandardTerms) {
   }
 }
 
-TEST_F(PlainEnglish, EverySavedScenarioUsesStandardTerms) {
+TEST_F(PlainEnglish, SLOW_EverySavedScenarioUsesStandardTerms) {
   for (const auto& file : fs::directory_iterator(LOCKSTEP_SOURCE_DIR "/data/scenarios")) {
     const std::string name = file.path().stem().string();
     EXPECT_EQ(matches_in_output("lockstep run -v " + name, 2), "") << name;

@@ -35,7 +35,7 @@ TEST(Preview, NeverReportsAPass) {
   expect_golden("playground/preview_summary", json.at("summary").get<std::string>() + "\n");
 }
 
-TEST(Preview, ReportsOnlyViolationsThatTheFullRunAlsoHas) {
+TEST(Preview, SLOW_ReportsOnlyViolationsThatTheFullRunAlsoHas) {
   for (const SavedPair& pair : saved_pairs()) {
     for (const std::string& name : {pair.name, pair.name + "-fixed"}) {
       const Outcome full = run(*load_saved_scenario(name));

@@ -31,13 +31,13 @@ TEST_P(CommonBug, IsFoundWithoutOptions) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, CommonBug,
-                         testing::Values("never-renews", "renews-by-key", "deaf-to-loss",
-                                         "counts-from-the-reply", "whole-seconds",
-                                         "looks-then-takes", "looks-then-deletes",
-                                         "any-key-is-mine", "remembers-by-name",
+                         testing::Values("never-renews", "looks-then-takes", "looks-then-deletes"));
+INSTANTIATE_TEST_SUITE_P(SLOW_Each, CommonBug,
+                         testing::Values("renews-by-key", "deaf-to-loss", "counts-from-the-reply",
+                                         "whole-seconds", "any-key-is-mine", "remembers-by-name",
                                          "tokens-start-anew"));
 
-TEST(CommonBugs, AreNotReportedForTheCorrectLock) {
+TEST(CommonBugs, SLOW_AreNotReportedForTheCorrectLock) {
   const Said said = sweep("no-slip", LOCKSTEP_SANITIZED ? 200 : 2000);
   EXPECT_EQ(said.code, 0) << said.text;
 }

@@ -92,7 +92,9 @@ TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
   EXPECT_FALSE(exists("out"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, PastedOf, testing::Values("swarm", "random", "targeted", "guided"),
+INSTANTIATE_TEST_SUITE_P(Each, PastedOf, testing::Values("swarm", "targeted", "guided"),
+                         [](const auto& strategy) { return strategy.param; });
+INSTANTIATE_TEST_SUITE_P(SLOW_Each, PastedOf, testing::Values("random"),
                          [](const auto& strategy) { return strategy.param; });
 
 TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
@@ -141,7 +143,7 @@ TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
   }
 }
 
-TEST_F(Pasted, APromiseIsShownBeforeWhatWasNeverPromised) {
+TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
   // Of redlock under these, seed 102 breaks a promise; seed 2 harms the resource alone.
   const Said swept = type(
       "lockstep sweep redlock --faults gc-pause,clock-jump,partition -n 120 -q -o X --campaign "
@@ -155,7 +157,7 @@ TEST_F(Pasted, APromiseIsShownBeforeWhatWasNeverPromised) {
   EXPECT_EQ(type(after("Reproduce  ", told.text)).code, 1) << told.text;
 }
 
-TEST_F(Pasted, CiTellsWhereToLook) {
+TEST_F(Pasted, SLOW_CiTellsWhereToLook) {
   const Said checked = type(
       "mkdir 'my checks'; echo '{\"schema_version\": 1, \"checks\": [{\"name\": \"two\", \"lock\": "
       "\"redis-setpx\", \"faults\": [\"gc-pause\", \"crash\"], \"runs\": 8, \"expect\": "

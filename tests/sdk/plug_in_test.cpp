@@ -30,7 +30,7 @@ TEST(PlugIn, IsFoundThroughTheEnvironment) {
   EXPECT_EQ(said.code, 0) << said.text;
 }
 
-TEST(PlugIn, EveryTemplateIsSafeInCalmAndHasAGap) {
+TEST(PlugIn, SLOW_EveryTemplateIsSafeInCalmAndHasAGap) {
   for (const auto& [library, fault] :
        {std::pair("template_redis", "gc-pause"), std::pair("template_zookeeper", "gc-pause"),
         std::pair("template_etcd", "gc-pause"), std::pair("template_sql", "crash"),
@@ -92,7 +92,7 @@ TEST(PlugIn, ARunIsKeptReplayedAndExplained) {
   std::filesystem::remove_all(folder);
 }
 
-TEST(PlugIn, AViolationIsMadeSmall) {
+TEST(PlugIn, SLOW_AViolationIsMadeSmall) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-plug-in-shrunk";
   std::filesystem::remove_all(folder);
   const std::string seed =
@@ -312,7 +312,7 @@ TEST(Mischief, OtherRunsAreJudgedAllTheSame) {
   EXPECT_EQ(count("holds", said.text.find("\"belief-exclusion\"")), 30 - failures) << said.text;
 }
 
-TEST(Mischief, EveryKindOfItEndsItsOwnRunsAlone) {
+TEST(Mischief, SLOW_EveryKindOfItEndsItsOwnRunsAlone) {
   for (const auto& [line, code] :
        {std::pair("throws", 70), std::pair("throws-no-exception", 70),
         std::pair("never-returns --max-cpu 1", 2), std::pair("floods --max-events 20000", 2),
@@ -323,7 +323,7 @@ TEST(Mischief, EveryKindOfItEndsItsOwnRunsAlone) {
 
 // In CI
 
-TEST(Ci, APluginsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
+TEST(Ci, SLOW_APluginsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-new-for-ci";
   std::filesystem::remove_all(folder);
   const std::string file = (folder / "lockstep.json").string();

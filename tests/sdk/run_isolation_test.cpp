@@ -42,7 +42,7 @@ TEST(RunIsolation, StateFromEarlierRunsDoesNotChangeADigest) {
   }
 }
 
-TEST(RunIsolation, LeaksDoNotAccumulateAcrossRuns) {
+TEST(RunIsolation, SLOW_LeaksDoNotAccumulateAcrossRuns) {
   const Said said = sweep("leaks --max-memory 256" + seeds(1, 60));
   EXPECT_EQ(field(said, "failures"), "0") << said.text;
   EXPECT_EQ(field(said, "given_up"), "0") << said.text;
@@ -74,7 +74,7 @@ TEST(RunIsolation, MemoryCorruptionAffectsOnlyItsOwnRun) {
   expect_bad_seeds("overwrites-rarely", 100, "failures", "first_failure_seed");
 }
 
-TEST(RunIsolation, AnEndlessLoopAffectsOnlyItsOwnRun) {
+TEST(RunIsolation, SLOW_AnEndlessLoopAffectsOnlyItsOwnRun) {
   expect_bad_seeds("loops-rarely --max-cpu 1 --max-wait 20", 10, "given_up", "first_given_up_seed");
 }
 
@@ -83,7 +83,7 @@ bool is_left(const std::string& word) {
   return shell("pgrep -f '[" + word.substr(0, 1) + "]" + word.substr(1) + "'").code == 0;
 }
 
-TEST(RunIsolation, AnInterruptedSweepLeavesNoProcessBehind) {
+TEST(RunIsolation, SLOW_AnInterruptedSweepLeavesNoProcessBehind) {
   const auto copy = std::filesystem::path(testing::TempDir()) / "liblockstep-left-behind.so";
   std::filesystem::copy_file(std::string(LOCKSTEP_PLUGINS) + "/libstateful.so", copy,
                              std::filesystem::copy_options::overwrite_existing);

@@ -61,8 +61,12 @@ function(lockstep_install_test name label projects)
       -P ${CMAKE_CURRENT_LIST_DIR}/build_and_use.cmake)
   set_tests_properties(Installed.${name} PROPERTIES FIXTURES_REQUIRED installed)
 endfunction()
-lockstep_install_test(ProjectsOfTodayAndOfEachReleaseAreBuiltAndHold sdk
-  "new:lock my-lock --on redis;${projects}")
+set(sampled_projects ${CMAKE_SOURCE_DIR}/tests/released/98c6f62/projects/lock_with_a_server
+  ${CMAKE_SOURCE_DIR}/tests/released/8b5370c/projects/mine)
+list(REMOVE_ITEM projects ${sampled_projects})
+lockstep_install_test(AProjectOfEachReleaseIsBuiltAndPasses sdk "${sampled_projects}")
+lockstep_install_test(AllOtherProjectsAreBuiltAndPass sdk "new:lock my-lock --on redis;${projects}"
+  SLOW)
 foreach(kind workload fault model)
   list(APPEND kinds "new:${kind} mine-${kind}")
 endforeach()

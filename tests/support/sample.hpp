@@ -8,9 +8,13 @@
 
 namespace lockstep::tests {
 
-inline std::uint64_t sample_of(std::uint64_t usual, std::uint64_t in_long_tests) {
+inline bool is_long() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no test changes the environment variable
-  return std::getenv("LOCKSTEP_LONG_TESTS") == nullptr ? usual : in_long_tests;
+  return std::getenv("LOCKSTEP_LONG_TESTS") != nullptr;
+}
+
+inline std::uint64_t sample_of(std::uint64_t usual, std::uint64_t in_long_tests) {
+  return is_long() ? in_long_tests : usual;
 }
 
 /// The first `usual` values of a test's parameter, or all of them in the long tests.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <map>
 #include <regex>
 
 #include "cli/input/saved_scenarios.hpp"
@@ -18,24 +19,33 @@ namespace {
 
 using tests::StoryChecker;
 
+struct ExplainedScenario {
+  explicit ExplainedScenario(const NamedScenario& bug)
+      : outcome(run(bug.scenario, {.trace = true})) {
+    outcome.kept_for = bug.about.violates;
+    add_counterfactuals(outcome, find_named_scenario(bug.name + "-fixed"));
+    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
+    story = reports::first_violation(outcome).value();
+  }
+
+  Outcome outcome;
+  reports::Story story;
+  reports::Diagnosis diagnosis;
+};
+
 class SavedStories : public ::testing::TestWithParam<std::string> {
  protected:
   static const NamedScenario& bug() { return *find_named_scenario(GetParam()); }
 
-  void SetUp() override {
-    RunOptions options;
-    options.trace = true;
-    outcome = run(bug().scenario, options);
-    outcome.kept_for = bug().about.violates;
-    add_counterfactuals(outcome, find_named_scenario(GetParam() + "-fixed"));
-    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
-    std::optional<reports::Story> found = reports::first_violation(outcome);
-    if (!found) FAIL() << "nothing is violated";
-    story = std::move(*found);
+  /// An explanation takes many runs, so the tests of a scenario share it.
+  static const ExplainedScenario& explained() {
+    static std::map<std::string, ExplainedScenario> all;
+    return all.try_emplace(GetParam(), bug()).first->second;
   }
-  Outcome outcome;
-  reports::Story story;
-  reports::Diagnosis diagnosis;
+
+  const Outcome& outcome = explained().outcome;
+  const reports::Story& story = explained().story;
+  const reports::Diagnosis& diagnosis = explained().diagnosis;
 };
 
 TEST_P(SavedStories, ExplainThePropertyThatTheScenarioViolates) {

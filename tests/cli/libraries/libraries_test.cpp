@@ -141,7 +141,7 @@ TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
   EXPECT_EQ(cells["pause"]["told"], "late");
 }
 
-TEST_F(Libraries, ALockOnOneServerIsLostWithItsDisk) {
+TEST_F(Libraries, SLOW_ALockOnOneServerIsLostWithItsDisk) {
   NEEDS("redis-py");
   auto cells = cells_of("redis-py", "restart,disk", example);
   EXPECT_EQ(cells["restart"]["result"], "excludes") << cells["restart"];
@@ -154,7 +154,7 @@ TEST_F(Libraries, SLOW_ALeaseThatIsRenewedOutlastsItsWork) {
   EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
 }
 
-TEST_F(Libraries, AStuckLockIsNoBugOfALibraryThatClaimsNoRecovery) {
+TEST_F(Libraries, SLOW_AStuckLockIsNoBugOfALibraryThatClaimsNoRecovery) {
   NEEDS("lockfile-py");
   auto cells = cells_of("lockfile-py", "none,crash");
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
@@ -163,7 +163,7 @@ TEST_F(Libraries, AStuckLockIsNoBugOfALibraryThatClaimsNoRecovery) {
   EXPECT_THAT(cells["crash"].value("remedy", ""), HasSubstr("give the lock an expiry"));
 }
 
-TEST_F(Libraries, AStuckLockIsABugOfALibraryThatClaimsRecovery) {
+TEST_F(Libraries, SLOW_AStuckLockIsABugOfALibraryThatClaimsRecovery) {
   NEEDS("lockfile-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   std::string program = content(folder + "/lockfile-py.py");
@@ -206,7 +206,7 @@ TEST_F(Libraries, TheManualsExampleIsTheTestedProgram) {
             content(example + "/redis-py.py"));
 }
 
-TEST_F(Libraries, ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
+TEST_F(Libraries, SLOW_ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
   NEEDS("redis-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   std::string program = content(example + "/redis-py.py");
@@ -232,7 +232,7 @@ TEST_F(Libraries, SLOW_NoFaultGivesATimelyNoticeToAProgramWithoutACheck) {
   EXPECT_EQ(row["loss_notice"], "late") << row;
 }
 
-TEST_F(Libraries, ASlowReplyToACheckOfTheLockIsNoLongWork) {
+TEST_F(Libraries, SLOW_ASlowReplyToACheckOfTheLockIsNoLongWork) {
   NEEDS("redis-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   std::string program = content(example + "/redis-py.py");
@@ -262,7 +262,7 @@ TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
   EXPECT_THAT(servers_in("failover"), testing::ElementsAre("own-1", "own-2"));
 }
 
-TEST_F(Libraries, AServerThatCannotRestartIsNoBugOfTheLibrary) {
+TEST_F(Libraries, SLOW_AServerThatCannotRestartIsNoBugOfTheLibrary) {
   NEEDS("flock");
   std::filesystem::create_directory(path("services"));
   file("services/store.sh", "# Install: debian coreutils\n");
@@ -295,7 +295,7 @@ TEST_F(Libraries, SLOW_ALibraryBugGetsAReportForItsMaintainers) {
   EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.clock" + ".md"));
 }
 
-TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
+TEST_F(Libraries, SLOW_ThePageAnswersWhichMayBeUsed) {
   NEEDS("redis-py");
   const Ran ran = lockstep_with({"libraries", "redis-py", "--in", example, "--faults", "work",
                                  "--runs", "1", "-q", "-o", path("out")});
@@ -309,7 +309,7 @@ TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
               testing::ContainsRegex("RISK . not automatic . no . late .*handle long-work over"));
 }
 
-TEST_F(Libraries, ResumeKeepsAFinishedRowUntilItsProgramChanges) {
+TEST_F(Libraries, SLOW_ResumeKeepsAFinishedRowUntilItsProgramChanges) {
   NEEDS("lockfile-py");
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   const std::string program = content(folder + "/lockfile-py.py");

@@ -211,10 +211,10 @@ TEST(ProgramPlan, ObservesAgainOnlyIfAThreadHasSpun) {
 }
 
 Trial with_required_pauses(std::size_t count) {
-  Attempt attempt{.main = {{"gc-pause", {"self"}, {}, 1s}},
-                  .condition = conditions::short_pause,
-                  .rivalry = {.data = {"sum"}, .period = 4s},
-                  .is_required = true};
+  const Attempt attempt{.main = {{"gc-pause", {"self"}, {}, 1s}},
+                        .condition = conditions::short_pause,
+                        .rivalry = {.data = {"sum"}, .period = 4s},
+                        .is_required = true};
   return {.scenario = {},
           .conditions = {conditions::short_pause},
           .attempts = std::vector(count, attempt)};

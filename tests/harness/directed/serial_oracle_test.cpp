@@ -30,12 +30,12 @@ std::vector<std::string> differing_objects(const OracleResult& result) {
   return objects;
 }
 
-MATCHER(FindsNoDifference, "") {
+MATCHER(finds_no_difference, "") {
   *result_listener << arg.compared << " compared. " << arg.obstacle;
   return !arg.failure && arg.obstacle.empty() && arg.compared > 0 && !arg.was_cut_short;
 }
 
-MATCHER(HasNoResult, "") {
+MATCHER(has_no_result, "") {
   return !arg.failure && !arg.obstacle.empty();
 }
 
@@ -68,7 +68,7 @@ TEST(SerialOracle, ALostUpdateDiffersFromBothOrders) {
 }
 
 TEST(SerialOracle, AtomicUpdatesPass) {
-  EXPECT_THAT(compare(counts_atomically), FindsNoDifference());
+  EXPECT_THAT(compare(counts_atomically), finds_no_difference());
 }
 
 TEST(SerialOracle, AResultOfTheOtherSerialOrderPasses) {
@@ -77,7 +77,7 @@ TEST(SerialOracle, AResultOfTheOtherSerialOrderPasses) {
                 request.set("last", request.number());
                 return 200;
               }),
-              FindsNoDifference());
+              finds_no_difference());
 }
 
 TEST(SerialOracle, AConflictThatTheApplicationRefusesIsNoDifference) {
@@ -85,7 +85,7 @@ TEST(SerialOracle, AConflictThatTheApplicationRefusesIsNoDifference) {
                 const std::int64_t old = request.get("sum");
                 return request.replace("sum", old, old + 1) ? 200 : 409;
               }),
-              FindsNoDifference());
+              finds_no_difference());
 }
 
 TEST(SerialOracle, AConflictThatItHidesIsADifference) {
@@ -121,7 +121,7 @@ TEST(SerialOracle, TheSearchContinuesPastAcceptedData) {
                     return 200;
                   },
                   {"hits"}),
-              FindsNoDifference());
+              finds_no_difference());
 }
 
 TEST(SerialOracle, ARaceIsFoundBehindManyHarmlessInterleavings) {
@@ -162,7 +162,7 @@ TEST(SerialOracle, ADifferenceWithOnlyOneSeedIsNeitherARaceNorAPass) {
                 }
                 return 200;
               }),
-              HasNoResult());
+              has_no_result());
 }
 
 TEST(SerialOracle, AComparisonThatCouldNotFailHasNoResult) {
@@ -171,15 +171,15 @@ TEST(SerialOracle, AComparisonThatCouldNotFailHasNoResult) {
                 request.get("b");
                 return 200;
               }),
-              HasNoResult());
+              has_no_result());
   EXPECT_THAT(compare([](FakeRequest& request) {
                 request.set("sum", request.get("sum") + request.now().count());
                 return 200;
               }),
-              HasNoResult());
+              has_no_result());
   FakeApplication one_sender(loses_updates);
   one_sender.senders = 1;
-  EXPECT_THAT(compare(one_sender), HasNoResult());
+  EXPECT_THAT(compare(one_sender), has_no_result());
 }
 
 TEST(SerialOracle, AReplicaWithoutThreadsGetsARivalOnlyOnce) {
@@ -269,15 +269,15 @@ TEST(UnreadStores, LeaveOutAcceptedOnesOtherProgramsAndLockFiles) {
   EXPECT_THAT(compare(also_writing(Protocol::file, "", "bank.db"), {"bank.db"}).unread_stores,
               IsEmpty());
   EXPECT_THAT(compare(also_writing(Protocol::http, "app-2", "a")).unread_stores, IsEmpty());
-  EXPECT_THAT(
-      compare([](FakeRequest& request) {
-        if (!request.lock("job.lock", 10s)) return 409;
-        request.write_elsewhere(Protocol::file, "", "job.lock");
-        request.add_one("sum");
-        request.unlock("job.lock");
-        return 200;
-      }),
-      testing::AllOf(FindsNoDifference(), testing::Field(&OracleResult::unread_stores, IsEmpty())));
+  EXPECT_THAT(compare([](FakeRequest& request) {
+                if (!request.lock("job.lock", 10s)) return 409;
+                request.write_elsewhere(Protocol::file, "", "job.lock");
+                request.add_one("sum");
+                request.unlock("job.lock");
+                return 200;
+              }),
+              testing::AllOf(finds_no_difference(),
+                             testing::Field(&OracleResult::unread_stores, IsEmpty())));
 }
 
 }  // namespace

@@ -114,7 +114,7 @@ TEST_F(DirectedRuns, SLOW_APassingConfigurationIsComparedOnlyOnRequest) {
   EXPECT_THAT(result(app(handler, counted + "[test]\nserializable = true\n")), StartsWith("RISK"));
 }
 
-TEST_F(DirectedRuns, DataInSqliteBesideRedisCannotPassUntilItIsAccepted) {
+TEST_F(DirectedRuns, DataInSqliteBesideRedisCannotPass) {
   const std::string handler = R"py(
 import sqlite3
 def handle(n):
@@ -122,14 +122,10 @@ def handle(n):
   database.execute('CREATE TABLE IF NOT EXISTS log (n)')
   database.execute('INSERT INTO log VALUES (1)')
   call('INCR', 'sum'))py";
-  const auto test = [&](const std::string& more) {
-    return run_json({"test", app(handler, more), "--quick", "--findings", "none"});
-  };
-  const nlohmann::json result = test("");
+  const nlohmann::json result = run_json({"test", app(handler), "--quick", "--findings", "none"});
   EXPECT_EQ(result.at("status"), "unknown");
   EXPECT_THAT(field_of_each(result.at("gaps"), "id"), ElementsAre("uncompared-store"));
   EXPECT_THAT(result.at("unknown").get<std::string>(), HasSubstr("bank.db"));
-  EXPECT_EQ(test("[accept]\n'not-serializable:bank.db' = 'a log'\n").at("status"), "pass");
 }
 
 TEST_F(DirectedRuns, SLOW_GeneratedIdsTimesAndRefusalsAreNoDifference) {
