@@ -141,6 +141,26 @@ TEST(Leader, IsTheOneThatOthersSee) {
   EXPECT_EQ(seen(8), Status::violated);
 }
 
+TEST(Register, IsReadAsItWasWrittenUnlessTheReadsValueIsUnknown) {
+  const Sequence written = Sequence().did(0, "write", number(1));
+  for (const char* model : {"register", "cas-register"}) {
+    EXPECT_TRUE(Sequence(written).did(1, "read", number(1)).fits(model));
+    EXPECT_FALSE(Sequence(written).did(1, "read", number(2)).fits(model));
+    EXPECT_TRUE(Sequence(written).did(1, "read").fits(model));
+  }
+}
+
+TEST(CasRegister, ReplacesOnlyTheExpectedValue) {
+  const auto after_cas_from = [](std::int64_t expected) {
+    return Sequence()
+        .did(0, "write", number(1))
+        .did(1, "cas", OpValue{OpValue::List{number(expected), number(5)}});
+  };
+  EXPECT_TRUE(after_cas_from(1).did(0, "read", number(5)).fits("cas-register"));
+  EXPECT_FALSE(after_cas_from(1).did(0, "read", number(1)).fits("cas-register"));
+  EXPECT_FALSE(after_cas_from(2).fits("cas-register"));
+}
+
 TEST(Kv, AppendsToWhatIsThere) {
   const Sequence written = Sequence().did(0, "put", text("a")).did(1, "append", text("bc"));
   EXPECT_TRUE(Sequence(written).did(0, "get", text("abc")).fits("kv"));

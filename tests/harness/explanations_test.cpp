@@ -17,6 +17,7 @@
 #include "harness/run.hpp"
 #include "reports/diagnosis/remedy.hpp"
 #include "tests/reports/story_checker.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -50,9 +51,12 @@ TEST(Explanations, EachWrongVariantHasOne) {
   }
 }
 
-TEST(Explanations, SLOW_NameTheAssumptionAndTheEventThatTheVerdictsState) {
+TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
+  std::set<std::pair<std::string, std::string>> seen;
   for (const ExpectedRow& row : expected_verdicts()) {
     if (row.explained.fault.empty()) continue;
+    const bool is_new = seen.emplace(row.explained.assumption, row.explained.decisive).second;
+    if (!is_new && !tests::is_long()) continue;
     SCOPED_TRACE(
         fmt::format("{} under {}, seed {}", row.lock, row.explained.fault, row.explained.seed));
     Outcome outcome = shown(row);

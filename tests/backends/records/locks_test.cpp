@@ -158,6 +158,28 @@ TEST(DynamoDbLock, OutlivesItsLeaseOnlyIfA503ProlongsIt) {
   EXPECT_FALSE(believes_through_503("k8s-lease"));
 }
 
+TEST(DynamoDbLock, CountsARenewedLeaseFromTheRequestAndNotFromALateReply) {
+  LocksPlay play("dynamodb-lock");
+  const auto ann = play.acquire("ann");
+  ASSERT_TRUE(ann);
+  play.pass(3s);  // The first heartbeat opens the connection.
+  WorldTime sent = never;
+  play.at_step("ann", "renewing", [&](sim::Node&) {
+    sent = play.world.now();
+    play.server->pause();
+  });
+  play.pass(2200ms);
+  ASSERT_NE(sent, never);
+  play.world.run_until(sent + 800ms);
+  play.server->resume();
+  play.pass(100ms);
+  play.server->pause();
+  play.world.run_until(sent + 9900ms);
+  EXPECT_TRUE(play.believes("ann", *ann));
+  play.pass(200ms);
+  EXPECT_FALSE(play.believes("ann", *ann));
+}
+
 /// The answer to one of Ann's heartbeats is lost: does she still hold the lock 20 s later?
 bool survives_a_lost_answer(bool resync) {
   LocksPlay play("dynamodb-lock", {{"lease", Duration(10s)}, {"resync", resync}});

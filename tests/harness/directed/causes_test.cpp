@@ -20,9 +20,10 @@ reports::Diagnosis diagnosis_of(FakeApplication& app, const Scenario& failing) {
 }
 
 /// The second request runs before that statement of the first one.
-reports::Diagnosis race_before(const std::string& statement, FakeApplication& app) {
+reports::Diagnosis race_before(const std::string& statement, FakeApplication& app,
+                               const std::string& server = "cache-1") {
   Order order{.units = {{"app-1", 1, 1, 1}, {"app-2", 2, 1, 2}}, .rivals = 1};
-  order.stop = {tests::stop_before(statement)};
+  order.stop = {tests::stop_before(statement, server)};
   return diagnosis_of(app, with_order(FakeApplication::scenario(), order));
 }
 
@@ -101,6 +102,23 @@ TEST(RaceNames, AnIncrementAfterAStaleCheckIsNoLostUpdate) {
   app.invariant = [](FakeData data, std::int64_t) { return data["sold"] <= 1; };
   app.checked_data = {"sold"};
   EXPECT_EQ(race_before("INCR sold", app).anomaly, "check-then-act");
+}
+
+TEST(RaceNames, AnUpdateOfARowLosesAnotherOnlyIfItSetsAValueThatTheClientComputed) {
+  for (const bool is_relative : {false, true}) {
+    FakeApplication app([is_relative](FakeRequest& request) {
+      request.begin();
+      const std::int64_t sold = request.get("sold");
+      if (sold == 0)
+        is_relative ? request.increment_with_timestamp("sold") : request.set("sold", 1);
+      request.commit();
+      return sold == 0 ? 200 : 409;
+    });
+    app.invariant = [](const FakeData&, std::int64_t succeeded) { return succeeded <= 1; };
+    app.checked_data = {"sold"};
+    EXPECT_EQ(race_before(is_relative ? "UPDATE sold" : "SET sold", app, "db-1").anomaly,
+              is_relative ? "check-then-act" : "lost-update");
+  }
 }
 
 TEST(RaceNames, RequestsThatEachMissTheOthersKeyAreAWriteSkew) {

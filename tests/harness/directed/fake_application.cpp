@@ -19,8 +19,10 @@ struct Crash {};
 
 Order usual_load(const FakeApplication& app) {
   Order order{.gap = time_between_requests};
-  for (std::size_t i = 0; i < requests_of_busy_run; ++i)
-    order.units.push_back({"app-" + std::to_string(i % 2 + 1), i + 1, 1, i % app.senders + 1});
+  for (std::size_t i = 0; i < requests_of_busy_run; ++i) {
+    order.units.push_back({"app-" + std::to_string(i % 2 + 1), i + 1, i % app.loads + 1,
+                           i / app.loads % app.senders + 1});
+  }
   return order;
 }
 
@@ -203,18 +205,24 @@ Duration FakeRequest::now() const {
 }
 
 std::int64_t FakeRequest::get(const std::string& key) {
-  run_.access(unit_, "GET", DataAccess::Kind::read, key);
+  run_.access(unit_, "GET", DataAccess::Kind::read, key).result.columns = {"value"};
   return run_.data_.contains(key) ? run_.data_[key] : 0;
 }
 
 void FakeRequest::set(const std::string& key, std::int64_t value) {
-  run_.access(unit_, "SET", DataAccess::Kind::overwrite, key);
+  run_.access(unit_, "SET", DataAccess::Kind::overwrite, key).accesses[0].values = {{"value"}};
   run_.data_[key] = value;
 }
 
 std::int64_t FakeRequest::increment(const std::string& key) {
   run_.access(unit_, "INCR", DataAccess::Kind::adjust, key);
   return ++run_.data_[key];
+}
+
+void FakeRequest::increment_with_timestamp(const std::string& key) {
+  run_.access(unit_, "UPDATE", DataAccess::Kind::overwrite, key).accesses[0].values = {
+      {.name = "value", .is_relative = true}, {.name = "updated", .time = WallTime()}};
+  ++run_.data_[key];
 }
 
 bool FakeRequest::replace(const std::string& key, std::int64_t expected, std::int64_t value) {
@@ -313,8 +321,8 @@ Outcome FakeApplication::busy_run_with_overlap(const std::string& statement) con
   return FakeRun(*this, scenario(), order).run();
 }
 
-std::string stop_before(const std::string& statement) {
-  return "app sends " + statement + " to cache-1";
+std::string stop_before(const std::string& statement, const std::string& server) {
+  return "app sends " + statement + " to " + server;
 }
 
 std::string point_before(const std::string& statement) {

@@ -30,6 +30,8 @@ class FakeRequest {
   std::int64_t get(const std::string& key);
   void set(const std::string& key, std::int64_t value);
   std::int64_t increment(const std::string& key);
+  /// Like `UPDATE key SET value = value + 1, updated = '...'`, which an ORM sends.
+  void increment_with_timestamp(const std::string& key);
   /// Returns false if the key has another value than `expected`.
   bool replace(const std::string& key, std::int64_t expected, std::int64_t value);
   /// Reads and then writes, so it can lose an update.
@@ -62,7 +64,8 @@ class FakeApplication final : public directed::Experiments {
   FakeHandler handler;
   FakeInvariant invariant{};
   std::set<std::string> checked_data{};  // that the invariant reads
-  std::size_t senders = 2;
+  std::size_t loads = 1;
+  std::size_t senders = 2;   // of each load
   bool has_threads = false;  // A replica serves a rival while another request is stopped.
   std::size_t batch = 1;
 
@@ -79,8 +82,8 @@ class FakeApplication final : public directed::Experiments {
   Outcome busy_run_with_overlap(const std::string& statement) const;
 };
 
-/// The name of a statement for Redis in an order, and that of its point.
-std::string stop_before(const std::string& statement);
+/// The name of a statement in an order, and that of its point.
+std::string stop_before(const std::string& statement, const std::string& server = "cache-1");
 std::string point_before(const std::string& statement);
 
 }  // namespace lockstep::tests

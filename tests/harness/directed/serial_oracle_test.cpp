@@ -80,6 +80,20 @@ TEST(SerialOracle, AResultOfTheOtherSerialOrderPasses) {
               finds_no_difference());
 }
 
+TEST(SerialOracle, AMixOfBothSerialResultsIsADifference) {
+  EXPECT_TRUE(compare([](FakeRequest& request) {
+                for (const char* key : {"name", "copy"}) request.set(key, request.number());
+                return 200;
+              }).failure);
+}
+
+TEST(SerialOracle, TwoLoadsOverlapEvenIfEachHasOneSender) {
+  FakeApplication app(loses_updates);
+  app.loads = 2;
+  app.senders = 1;
+  EXPECT_THAT(differing_objects(compare(app)), ElementsAre("sum"));
+}
+
 TEST(SerialOracle, AConflictThatTheApplicationRefusesIsNoDifference) {
   EXPECT_THAT(compare([](FakeRequest& request) {
                 const std::int64_t old = request.get("sum");

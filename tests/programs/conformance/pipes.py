@@ -2,6 +2,7 @@
 import array
 import hashlib
 import os
+import select
 import signal
 import socket
 import struct
@@ -26,6 +27,18 @@ def probe_a_pipeline_carries_more_than_a_pipe_holds():
 def probe_a_non_blocking_pipe_fills_up():
     _, pipe = os.pipe2(os.O_NONBLOCK)
     return os.write(pipe, MUCH), attempt(os.write, pipe, b"more")
+
+
+def probe_nothing_is_ready_after_a_timeout():
+    empty, _ = os.pipe()
+    _, full = os.pipe2(os.O_NONBLOCK)
+    os.write(full, MUCH)
+    results = [select.select([empty], [full], [empty], 0.05)]
+    for watch, timeout in (select.poll(), 50), (select.epoll(), 0.05):
+        watch.register(empty, select.POLLIN)
+        watch.register(full, select.POLLOUT)
+        results.append(watch.poll(timeout))
+    return results
 
 
 def probe_a_blocked_writer_dies_when_the_reader_is_gone():

@@ -1,5 +1,7 @@
 // Directed runs, the serial oracle, and the experiments behind a cause.
 #include "core/order.hpp"
+#include "harness/directed/data_comparison.hpp"
+#include "harness/run.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 #include "tests/programs/deployment/web_server.hpp"
 
@@ -151,7 +153,23 @@ TEST_F(DirectedRuns, SLOW_ARaceInsideAStoredFunctionHasAWindowButNoName) {
   EXPECT_THAT(found.at("fix").dump(), HasSubstr("pg_advisory_xact_lock"));
 }
 
-TEST_F(DirectedRuns, AnAdvisoryLockAtTheStartOfTheTransactionFixesThatRace) {
+TEST_F(DirectedRuns, TheChangedRowsOfPostgresAreTheFirstAndTheLastVersion) {
+  const std::string target =
+      sql_app("CREATE TABLE stock AS SELECT 0 AS sold; CREATE TABLE log (n int);", R"py(
+def handle(n):
+  sql('UPDATE stock SET sold = sold + 1')
+  sql('INSERT INTO log VALUES (1)'); sql('DELETE FROM log'))py");
+  Scenario scenario = deployment::scenario_of({content(target), path("app")}, "app");
+  fill_defaults(scenario);
+  const Outcome outcome = run(with_order(scenario, parse_order(first + second).value()));
+  const std::vector<DataDifference> changes =
+      directed::DataComparison({"responses"}).differences({}, directed::unit_log_of(outcome).data);
+  ASSERT_EQ(changes.size(), 1U) << outcome.gave_up << directed::unit_log_of(outcome).data_error;
+  EXPECT_EQ(changes[0].expected, "(sold = 0)");
+  EXPECT_EQ(changes[0].actual, "(sold = 2)");
+}
+
+TEST_F(DirectedRuns, SLOW_AnAdvisoryLockAtTheStartOfTheTransactionFixesThatRace) {
   EXPECT_THAT(
       result(sql_app("CREATE TABLE seats (n int); CREATE FUNCTION sell() RETURNS void LANGUAGE "
                      "sql AS 'INSERT INTO seats SELECT count(*) FROM seats';",
