@@ -13,7 +13,7 @@ from small_repository import SmallRepository
 PROJECT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(PROJECT / "tools/scripts"))
 from release_parts import (  # noqa: E402
-    FORMER_PARTS, NEEDED_BY_NO_PART, PARTS, RESULTS, SEARCHES, matches)
+    FORMER_PARTS, NEEDED_BY_NO_PART, PARTS, RESULTS, SEARCHES, THREAD_TESTS, matches)
 
 FAKE_DEV = '#!/bin/sh\necho "$*" >>build/calls\ntest ! -e "build/fail-$1"\n'
 
@@ -57,6 +57,11 @@ class Inputs(unittest.TestCase):
         readers = [part.name for part in PARTS + SEARCHES
                    if labels_of(part) & {"architecture", "browser", "docs"}]
         self.assertEqual(readers, ["manual"])
+
+    def test_each_suite_for_the_thread_sanitizer_exists(self):
+        sources = "".join(path.read_text() for path in PROJECT.glob("tests/**/*_test.cpp"))
+        suites = set(re.findall(r"(?m)^TEST(?:_F|_P)?\((\w+),", sources))
+        self.assertEqual({re.split("[./]", name)[-1] for name in THREAD_TESTS} - suites, set())
 
     def test_the_release_build_runs_every_label(self):
         cmake = "".join((PROJECT / "tests" / name).read_text()

@@ -136,7 +136,8 @@ def part_named(name: str, choices: list[Part]) -> Part:
     for part in *choices, *PARTS, *SEARCHES:
         if part.name == name:
             if part not in choices:
-                refuse(f'another command runs "{name}". Run: {command_for(part)}')
+                kind = "a part of the release check" if part in PARTS else "a long search"
+                refuse(f'"{name}" is {kind}. Run: {command_for(part)}')
             return part
     if name in FORMER_PARTS:
         refuse(f'the checks of "{name}" have moved. Run: ./dev release-check {FORMER_PARTS[name]}')
@@ -150,7 +151,7 @@ class Parser(argparse.ArgumentParser):
 
 def parse_arguments(verb: str, choices: list[Part]) -> argparse.Namespace:
     listing = "\n".join(f"{part.name}\n  " + "\n  ".join(part.commands) for part in choices)
-    parser = Parser(prog=f"./dev {verb}", epilog=listing,
+    parser = Parser(prog=f"./dev {verb}", epilog=f"names, and their commands:\n{listing}",
                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="Run these, even if they passed")
     parser.add_argument("--table", action="store_true", help="Only print the results")

@@ -75,6 +75,11 @@ CLUSTER_TESTS = "Clusters|Coordination|Kubernetes"
 ACCURACY_TESTS = "Accuracy"
 # These compile or package other projects, and a sanitizer does not see our code in them.
 BUILD_TESTS = "Action|CheckerAlone|Installed|Package"
+# The suites that make the product start threads.
+THREAD_TESTS = """core.FrameMemory directed.FreshRuns harness.Compare harness.Exhaust harness.Matrix
+harness.NoReturn harness.Scoreboard harness.Search/EachStrategy harness.Sweep cli.Campaigns
+cli.CheckParts cli.Margins cli.SavedFindings cli.Sweep cli.TestCommand cli.TestOfProgram
+cli.TestOptions deployment.DirectedRuns""".split()
 REAL = "--preset release --long --real"
 
 # Each part must take at most an hour on two cores, including its build. The parts that use gcc
@@ -110,10 +115,8 @@ PARTS = [
                f"-E '^({BUILD_TESTS})([.]|$)'"),
           "./dev digests quick clang-asan"],
          [*TESTS, *PLAYGROUND, *PAGES, *LIBRARIES, *DIGESTS]),
-    # The product starts threads only in harness/, cli/ and programs/deployment/. A test of core/
-    # uses the memory of coroutine frames on a second thread.
-    Part("tsan", [test("core harness assess directed cli deployment", "--preset clang-tsan")],
-         [*TESTS, *PAGES]),
+    Part("tsan", [test("core directed harness cli deployment", "--preset clang-tsan",
+                       f"-R '^({'|'.join(THREAD_TESTS)})$'")], TESTS),
     Part("includes", ["./dev includes"], [*CPP, *scripts("missing_includes.py")]),
     Part("arm64", ["./dev arm64"], [*SIMULATOR, *ARM64]),
     Part("packages", ["./dev package --native --no-source --check bookworm"], PACKAGES,

@@ -22,10 +22,9 @@ Gap uncompared_store(const std::set<std::string>& stores, bool is_only_check) {
   return {GapKind::uncompared_store,
           fmt::format("the requests write to {}, where Lockstep cannot compare the data",
                       first_names_in(stores)),
-          fmt::format("{} If a race there is harmless, add --accept {}.",
-                      is_only_check ? "Check that data with an [[invariant]]."
-                                    : "Check that data with an [[invariant]], and leave out "
-                                      "--serializable.",
+          fmt::format("Check that data with an [[invariant]] (see docs/invariants.md){}. If a race "
+                      "there is harmless, add --accept {} instead.",
+                      is_only_check ? "" : ", and leave out --serializable",
                       shell_word(fmt::format("{}:{}", not_serializable_risk, *stores.begin())))};
 }
 
