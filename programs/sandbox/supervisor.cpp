@@ -17,6 +17,10 @@
 #include "programs/sandbox/launch.hpp"
 #include "programs/sandbox/seccomp_filter.hpp"
 
+// It is null unless ThreadSanitizer is linked, where it ignores the thread's reads too.
+// NOLINTNEXTLINE(readability-identifier-naming): the sanitizer defines it
+extern "C" [[gnu::weak]] void AnnotateIgnoreWritesBegin(const char* file, int line);
+
 namespace lockstep::programs {
 namespace {
 
@@ -105,6 +109,12 @@ Result<std::string> serialize_exec_args(const Program& program) {
 
 namespace {
 
+/// ThreadSanitizer does not notice a raw clone. In the child, it would report races with the
+/// parent's threads, and wait forever for a lock that one of them held.
+void hide_child_from_thread_sanitizer() {
+  if (AnnotateIgnoreWritesBegin != nullptr) AnnotateIgnoreWritesBegin(__FILE__, __LINE__);
+}
+
 /// The supervisor sends one byte when it has closed the inherited descriptors, unless it dies.
 void wait_until_descriptors_are_closed(int channel, int pidfd) {
   pollfd either[2] = {{channel, POLLIN, 0}, {pidfd, POLLIN, 0}};
@@ -164,7 +174,10 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
     const InheritanceGuard guard;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
-    if (made == 0) run_supervisor(config);
+    if (made == 0) {
+      hide_child_from_thread_sanitizer();
+      run_supervisor(config);
+    }
     if (made < 0) continue;
     wait_until_descriptors_are_closed(channel[0], pidfd);
     supervisor->pid_ = static_cast<int>(made);
