@@ -111,8 +111,9 @@ namespace {
 
 /// ThreadSanitizer does not notice a raw clone. In the child, it would report races with the
 /// parent's threads, and wait forever for a lock that one of them held.
-void hide_child_from_thread_sanitizer() {
+void run_supervisor_unwatched(const SupervisorConfig& config) {
   if (AnnotateIgnoreWritesBegin != nullptr) AnnotateIgnoreWritesBegin(__FILE__, __LINE__);
+  run_supervisor(config);
 }
 
 /// The supervisor sends one byte when it has closed the inherited descriptors, unless it dies.
@@ -174,10 +175,7 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
     const InheritanceGuard guard;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
-    if (made == 0) {
-      hide_child_from_thread_sanitizer();
-      run_supervisor(config);
-    }
+    if (made == 0) run_supervisor_unwatched(config);
     if (made < 0) continue;
     wait_until_descriptors_are_closed(channel[0], pidfd);
     supervisor->pid_ = static_cast<int>(made);
