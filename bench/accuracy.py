@@ -28,6 +28,7 @@ from accuracy_scores import (
     Score,
     counts_of,
     grade,
+    is_generated,
     is_wrong_program,
     seconds_to_bug,
     summary_of,
@@ -86,13 +87,26 @@ def measure(case: Json, directory: Path, options: argparse.Namespace) -> Json:
     return result
 
 
+def files_of(case: Json) -> list[Path]:
+    if "files" in case:
+        return [case["directory"] / name for name in case["files"]]
+    return [file for file in sorted(case["directory"].rglob("*")) if file.is_file()]
+
+
+def copy_program(case: Json, copy: Path) -> None:
+    if "files" not in case:
+        shutil.copytree(case["directory"], copy)
+    for name in case.get("files", []):
+        (copy / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy2(case["directory"] / name, copy / name)
+
+
 def digest_of_inputs(case: Json, options: argparse.Namespace) -> str:
     """The answer is no input, so a corrected label needs no new run."""
     inputs = [options.build, options.random, arguments_of(case, options)]
     inputs += [case.get("prepare"), case.get("environment")]
-    for file in sorted(case["directory"].rglob("*")):
-        if file.is_file():
-            inputs += [str(file.relative_to(case["directory"])), file.read_bytes()]
+    for file in files_of(case):
+        inputs += [str(file.relative_to(case["directory"])), file.read_bytes()]
     return hashlib.sha256(repr(inputs).encode()).hexdigest()
 
 
@@ -107,7 +121,8 @@ def saved_or_new_result(case: Json, options: argparse.Namespace) -> Json:
     # A test saves its findings beside the program, and would try them first the next time.
     with tempfile.TemporaryDirectory() as scratch:
         Path(scratch).chmod(0o755)
-        copy = shutil.copytree(case["directory"], Path(scratch) / "case")
+        copy = Path(scratch) / "case"
+        copy_program(case, copy)
         result = {**measure(case, copy, options), "inputs": inputs}
     if saved:
         saved.parent.mkdir(parents=True, exist_ok=True)
@@ -131,13 +146,22 @@ def score(options: argparse.Namespace, case: Json) -> Score:
     )
 
 
+def drawn(cases: list[Json], count: int, seed: int) -> list[Json]:
+    """A larger draw contains each smaller one, so it can use their saved results."""
+    names = [case["name"] for case in cases]
+    names.sort(key=lambda name: hashlib.sha256(f"{seed} {name}".encode()).digest())
+    return [case for case in cases if case["name"] in names[:count]]
+
+
 def selected_cases(options: argparse.Namespace) -> list[Json]:
-    return [
+    files = options.files or [*sorted(CORPUS.glob("*/cases.toml")), CORPUS / "generated/cases.py"]
+    cases = [
         case
-        for case in read_cases(options.files or sorted(CORPUS.glob("*/cases.toml")))
+        for case in read_cases(files)
         if any(part in f"{case['kind']}/{case['name']}" for part in options.only)
         and (not options.sample or "sample" in case)
     ]
+    return cases if options.draw is None else drawn(cases, max(options.draw, 0), options.seed)
 
 
 def start_worker(scratch: str) -> None:
@@ -172,6 +196,8 @@ def parse_arguments() -> argparse.Namespace:
     add("files", nargs="*", type=Path, help="files of cases; by default, those in tests/accuracy")
     add("--only", nargs="+", default=[""], metavar="TEXT", help="parts of kinds or of case names")
     add("--sample", action="store_true", help="run only the sample of ./dev test")
+    add("--draw", type=int, metavar="N", help="run only N of the cases, chosen at random")
+    add("--seed", type=int, default=1, help="the seed of --draw")
     add("--with", dest="with_", default="--quick", metavar="OPTIONS", help="as in --with=--quick")
     add("--random", action=argparse.BooleanOptionalAction, help="compare with random faults")
     add("--save", type=Path, metavar="DIR", help="keep the results there, and continue from them")
@@ -181,7 +207,7 @@ def parse_arguments() -> argparse.Namespace:
     options = parser.parse_intermixed_args()
     if not options.lockstep.is_file():
         parser.error(f"{options.lockstep} does not exist")
-    if options.page and (options.files or options.sample or options.only != [""]):
+    if options.page and (options.files or options.sample or options.draw or options.only != [""]):
         parser.error("--page needs all cases")
     options.build = hashlib.sha256(options.lockstep.read_bytes()).hexdigest()
     options.lockstep = str(options.lockstep.resolve())
@@ -201,10 +227,15 @@ def main() -> int:
         if options.save:
             print("\nThe finished cases are saved. Repeat the command to continue.")
         return 130
-    print("", *summary_of(scores), sep="\n")
+    known = [one for one in scores if not is_generated(one.case)]
+    generated = [one for one in scores if is_generated(one.case)]
+    for title, group in ("Known cases", known), ("Generated cases", generated):
+        if group:
+            print("", title, *summary_of(group), sep="\n")
     if options.page:
         rounds = tomllib.loads((CORPUS / "first_sight.toml").read_text())["round"]
-        write_table(Path(__file__).with_name("README.md"), table_of(counts_of(scores), rounds))
+        table = table_of(counts_of(known), counts_of(generated), rounds)
+        write_table(Path(__file__).with_name("README.md"), table)
     expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
     surprises = [one for one in scores if one.surprise(expected)]
     for one in surprises:

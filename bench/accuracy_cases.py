@@ -1,5 +1,6 @@
 """Reads files of cases strictly, because a misspelled key would turn off a check."""
 
+import runpy
 import sys
 import tomllib
 from pathlib import Path
@@ -15,6 +16,7 @@ CASE = {
     "properties": {
         **dict.fromkeys(["name", "directory", "prepare", "cause", "source", "language"], TEXT),
         **dict.fromkeys(["arguments", "sample", "anomalies", "mechanisms", "packages"], WORDS),
+        "files": WORDS,
         "statements": PATTERNS,
         "must_not_name": PATTERNS,
         "accepted": {"type": "array", "items": {"enum": list(WRONG_STATUS)}, "minItems": 1},
@@ -29,12 +31,18 @@ CASE = {
 FILE = {"properties": {"case": {"type": "array", "items": CASE}}, "additionalProperties": False}
 
 
+def tables_in(file: Path) -> Json:
+    if file.suffix == ".py":
+        return {"case": runpy.run_path(str(file))["cases"]()}
+    return tomllib.loads(file.read_text("utf-8-sig"))
+
+
 def read_cases(files: list[Path]) -> list[Json]:
-    """Each case gets its `kind`, and an absolute `directory`."""
+    """Each case gets its `kind`, and an absolute `directory`. A .py file generates its cases."""
     cases: dict[str, Json] = {}
     for file in files:
         try:
-            tables = tomllib.loads(file.read_text("utf-8-sig"))
+            tables = tables_in(file)
         except (OSError, ValueError) as error:
             sys.exit(f"error: {file} cannot be read: {error}")
         for flaw in Draft202012Validator(FILE, format_checker=FormatChecker()).iter_errors(tables):

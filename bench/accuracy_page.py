@@ -8,15 +8,16 @@ from accuracy_scores import Count, Json
 BLOCK = re.compile(r"(?<=<!-- accuracy -->\n).*?(?=<!-- /accuracy -->)", re.DOTALL)
 
 
-def table_of(known: list[Count], rounds: list[Json]) -> str:
+def table_of(known: list[Count], generated: list[Count], rounds: list[Json]) -> str:
     """A figure at first sight is the sum of the rounds that measured it."""
-    cells = {name: f"{count} of {total}" for name, count, total in known}
-    names = dict.fromkeys([*cells, *(name for one in rounds for name in one if name != "cases")])
-    lines = ["| | Known cases | At first sight |", "|---|---|---|"]
+    columns = [{name: f"{n} of {total}" for name, n, total in one} for one in (known, generated)]
+    names = dict.fromkeys(name for one in [*columns, *rounds] for name in one if name != "cases")
+    lines = ["| | Known cases | Generated cases | At first sight |", "|---|---|---|---|"]
     for name in names:
         figures = [one[name] for one in rounds if name in one]
         fresh = " of ".join(str(sum(column)) for column in zip(*figures, strict=True))
-        lines.append(f"| {name} | {cells.get(name, 'not measured')} | {fresh or 'not measured'} |")
+        cells = [name, *(column.get(name) for column in columns), fresh]
+        lines.append(f"| {' | '.join(cell or 'not measured' for cell in cells)} |")
     lines += ["", "The rounds at first sight were:", "", *(f"- {one['cases']}." for one in rounds)]
     return "\n".join(lines) + "\n"
 

@@ -56,6 +56,10 @@ def is_wrong_program(case: Json) -> bool:
     return "bug" in case["accepted"] and "pass" not in case["accepted"]
 
 
+def is_generated(case: Json) -> bool:
+    return bool(case["kind"] == "generated")
+
+
 def bugs_in(result: Json) -> list[Json]:
     return [finding for finding in result["findings"] if finding["kind"] == "bug"]
 
@@ -101,7 +105,7 @@ def counts_of(scores: list[Score]) -> list[Count]:
     causes = sum(one in CAUSE_GRADES for one in grades)
     counts = [("bugs found", sum(one.status == "bug" for one in wrong), len(wrong))]
     counts += [(one, grades.count(one), len(scores)) for one in WRONG_STATUS.values()]
-    counts += [(one, grades.count(one), causes) for one in CAUSE_GRADES]
+    counts += [(one, grades.count(one), causes) for one in CAUSE_GRADES if causes]
     if Grade.NO_RESULT in grades:
         counts.append((Grade.NO_RESULT, grades.count(Grade.NO_RESULT), len(scores)))
     if any(one.found_at_random is not None for one in wrong):

@@ -229,6 +229,12 @@ foreach(cases IN LISTS accuracy_cases)
   lockstep_script_test(Accuracy.TheSampleGetsItsStatusAndCause/${kind} accuracy 600
     accuracy/sample.sh $<TARGET_FILE:lockstep> ${cases})
 endforeach()
+lockstep_script_test(Accuracy.TheSampleGetsItsStatus/generated accuracy 600 accuracy/sample.sh
+  $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/generated/cases.py)
+lockstep_script_test(Accuracy.AMarginIsJustBelowTheTrueOne/longer-lease accuracy 300
+  accuracy/margins/margins_test.py $<TARGET_FILE:lockstep> longer-lease)
+lockstep_script_test(Accuracy.AMarginIsJustBelowTheTrueOne/all accuracy 1800
+  accuracy/margins/margins_test.py SLOW $<TARGET_FILE:lockstep>)
 foreach(design atomic no-lock lease late-expiry)
   lockstep_script_test(Accuracy.UnrelatedChangesKeepTheStatus/${design} accuracy 1800
     accuracy/metamorphic/status_test.py SLOW $<TARGET_FILE:lockstep> ${design})

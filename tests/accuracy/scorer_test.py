@@ -33,13 +33,14 @@ def result(status="bug", **changes):
 
 
 class Page(unittest.TestCase):
-    def test_known_cases_never_count_as_first_sight(self):
+    def test_known_generated_and_fresh_cases_are_counted_separately(self):
         rounds = [{"cases": "a", "bugs found": [1, 2]},
                   {"cases": "b", "bugs found": [3, 4], "working fix": [1, 3]}]
-        table = table_of([("bugs found", 7, 7), ("false BUG", 0, 9)], rounds)
-        self.assertIn("| bugs found | 7 of 7 | 4 of 6 |", table)
-        self.assertIn("| false BUG | 0 of 9 | not measured |", table)
-        self.assertIn("| working fix | not measured | 1 of 3 |", table)
+        known = [("bugs found", 7, 7), ("false BUG", 0, 9)]
+        table = table_of(known, [("bugs found", 1, 5)], rounds)
+        self.assertIn("| bugs found | 7 of 7 | 1 of 5 | 4 of 6 |", table)
+        self.assertIn("| false BUG | 0 of 9 | not measured | not measured |", table)
+        self.assertIn("| working fix | not measured | not measured | 1 of 3 |", table)
 
 
 class Grades(unittest.TestCase):
@@ -105,6 +106,21 @@ class Runs(unittest.TestCase):
         self.lockstep.write_text(self.lockstep.read_text() + "\n")
         self.assertEqual(self.score(), (1, ["a", "b"]))
 
+    def test_a_case_with_files_depends_on_no_other_file(self):
+        with open(self.top / "cases.toml", "a") as cases:
+            cases.write('files = ["result.json"]\n')
+        self.assertEqual(self.score(), (0, ["a", "b"]))
+        for name in "a", "b":
+            (self.top / name / "other").touch()
+        self.assertEqual(self.score(), (0, ["a"]))
+
+    def test_the_seed_decides_a_draw(self):
+        def draw(seed):
+            return self.score("--restart", "--draw", "1", "--seed", str(seed))[1]
+
+        self.assertEqual(draw(1), draw(1))
+        self.assertEqual({"".join(draw(seed)) for seed in (1, 7)}, {"a", "b"})
+
     def test_a_mistake_in_a_case_is_refused_before_any_run(self):
         cases = (self.top / "cases.toml").read_text()
         for mistake in ("statement = ['GET']", "statements = 'GET'", "statements = ['(']",
@@ -120,6 +136,13 @@ class Runs(unittest.TestCase):
 
 class Corpus(unittest.TestCase):
     cases = read_cases(sorted(CORPUS.glob("*/cases.toml")))
+    generated = read_cases([CORPUS / "generated/cases.py"])
+
+    def test_the_generated_cases_are_many_and_mostly_cheap(self):
+        real = [case for case in self.generated if case["arguments"][-1] in ("postgres", "etcd")]
+        self.assertGreaterEqual(len(self.generated), 300)
+        self.assertLessEqual(len(real), len(self.generated) / 5)
+        self.assertEqual(sum("sample" in case for case in self.generated), 6)
 
     def test_each_wrong_program_states_what_its_cause_must_name(self):
         for case in self.cases:
@@ -129,10 +152,11 @@ class Corpus(unittest.TestCase):
                     self.assertIsNone(re.search(pattern, ""), case["name"])
 
     def test_each_program_has_a_case(self):
-        self.assertEqual({case["directory"] for case in self.cases}, set(CORPUS.glob("*/*/")))
+        programs = set(CORPUS.glob("*/*/")) - set(CORPUS.glob("generated/*/"))
+        self.assertEqual({case["directory"] for case in self.cases}, programs)
 
     def test_each_expected_failure_has_a_case(self):
-        names = {case["name"] for case in self.cases}
+        names = {case["name"] for case in self.cases + self.generated}
         expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
         self.assertEqual(set(expected) - names, set())
         self.assertEqual(set(expected.values()) - set(Grade), set())

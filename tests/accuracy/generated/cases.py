@@ -1,0 +1,72 @@
+"""The generated cases: each design in designs/, right and with each flaw, in each way of use."""
+
+import ast
+import hashlib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+
+HERE = Path(__file__).resolve().parent
+USES = ["loop-waits", "loop-gives-up", "schedule-tries", "once-waits", "once-gives-up"]
+USES += ["once-tries", "threads", "tasks"]
+CLIENTS = {"redis": "redis", "redis:3": "redis", "postgres": "postgres", "etcd": "etcd"}
+SAMPLE_SEED = 1
+# The sample has one case for each of these pairs of a service and a status.
+SAMPLE = [("redis", "bug")] * 3 + [("redis", "risk"), ("none", "bug"), ("none", "pass")]
+
+
+def facts_of(design: Path) -> Json:
+    """Reads the constants without an import, because a design runs only under Lockstep."""
+    return {
+        node.targets[0].id: ast.literal_eval(node.value)
+        for node in ast.parse(design.read_text()).body
+        if isinstance(node, ast.Assign)
+        and ast.unparse(node.targets[0]) in ("SERVICE", "RIGHT", "FLAWS", "LEFT_OUT")
+    }
+
+
+def cases_of(design: Path) -> Iterator[tuple[Json, str, str]]:
+    """Yields each case with its service, and the faults that decide its status."""
+    facts, name = facts_of(design), design.stem.replace("_", "-")
+    service, left_out = facts["SERVICE"], facts.get("LEFT_OUT", {})
+    files = ["worker.py", "runtime.py", "lock.py", f"designs/{design.name}"]
+    if service in CLIENTS:
+        files += ["stores/connection.py", f"stores/{CLIENTS[service]}.py"]
+    for flaw, faults in {"right": "pause", **facts["FLAWS"]}.items():
+        for use in USES:
+            if use in left_out.get(flaw, []) + left_out.get("*", []):
+                continue
+            command = f"python3 -S -E worker.py {name} {flaw} {use}"
+            case = {
+                "name": f"{name}/{flaw}/{use}",
+                "directory": ".",
+                "files": files,
+                "prepare": "python3 -S -E -m compileall -q .",
+                "arguments": [command, "--service", "none" if service == "peers" else service],
+                "accepted": [facts["RIGHT"] if flaw == "right" else "bug"],
+            }
+            yield case, service, faults
+
+
+def mark_sample(candidates: list[tuple[Json, str, str]]) -> None:
+    """Ranks by a hash, so that a new design seldom changes the sample. No use occurs twice."""
+    ranked = sorted(
+        candidates,
+        key=lambda one: hashlib.sha256(f"{SAMPLE_SEED} {one[0]['name']}".encode()).digest(),
+    )
+    uses = {"tasks"}  # Importing asyncio takes longer than a whole run.
+    for wanted in SAMPLE:
+        for case, service, faults in ranked:
+            use = case["name"].rpartition("/")[2]
+            if (service, case["accepted"][0]) == wanted and use not in uses:
+                case["sample"] = ["--faults", faults]
+                uses.add(use)
+                break
+
+
+def cases() -> list[Json]:
+    candidates = [one for design in sorted(HERE.glob("designs/*.py")) for one in cases_of(design)]
+    mark_sample(candidates)
+    return [case for case, _, _ in candidates]
