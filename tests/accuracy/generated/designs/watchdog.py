@@ -10,7 +10,7 @@ SERVICE = "redis"
 RIGHT = "risk"
 FLAWS = {
     "dies-after-error": "connection-reset",  # The work goes on without renewals.
-    "survives-release": "pause",  # The watchdog takes the free key again, and keeps it.
+    "survives-release": "pause",  # The watchdog renews with SET, and overwrites later holders.
 }
 # A watchdog cannot outlive a process that exits after its release.
 LEFT_OUT = {"survives-release": ["once-waits", "once-gives-up", "once-tries"]}
@@ -18,8 +18,7 @@ LEFT_OUT = {"survives-release": ["once-waits", "once-gives-up", "once-tries"]}
 LEASE, RENEWAL, STEP, STEPS = 3, 0.75, 0.5, 10
 RENEW = """if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('pexpire', KEYS[1], ARGV[2])"""
-RENEW_OR_TAKE = """if (redis.call('get', KEYS[1]) or ARGV[1]) == ARGV[1] then
-redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2]) end return 1"""
+OVERWRITE = "return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2])"
 
 
 class Lock(RedisLock):
@@ -42,7 +41,7 @@ class Lock(RedisLock):
 
     async def watch(self, owner: str, deadline: float) -> None:
         redis, survives = Redis(timeout=0.5), self.flaw == "survives-release"
-        script = RENEW_OR_TAKE if survives else RENEW
+        script = OVERWRITE if survives else RENEW
         await runtime.sleep(RENEWAL)
         while self.held_as == owner or survives:
             start = time.monotonic()
