@@ -40,6 +40,7 @@ enum class GapKind : std::uint8_t {
   unmeasured_margin,
   missing_shard,
   failed_server,
+  possible_deadlock,
   unspecified  // The test.json of an earlier release does not name its gap.
 };
 
@@ -81,6 +82,7 @@ inline constexpr auto gap_table = std::to_array<GapType>({
     {GapKind::unmeasured_margin, "unmeasured-margin"},
     {GapKind::missing_shard, "missing-shard"},
     {GapKind::failed_server, "failed-server"},
+    {GapKind::possible_deadlock, "possible-deadlock"},
     {GapKind::unspecified, "unspecified"},
 });
 

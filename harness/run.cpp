@@ -12,6 +12,7 @@
 #include "core/error_wording.hpp"
 #include "core/guests.hpp"
 #include "core/point.hpp"
+#include "core/rival_settings.hpp"
 #include "core/run_attempt.hpp"
 #include "harness/contention.hpp"
 #include "harness/directed_faults.hpp"
@@ -183,7 +184,8 @@ class Run {
                       std::move(clients),
                       reached,
                       options_.fresh_start};
-    if (options_.director != nullptr || has_fault_at_point(scenario_) || is_directed(scenario_)) {
+    if (options_.director != nullptr || has_fault_at_point(scenario_) || is_directed(scenario_) ||
+        has_learned_attempts(scenario_.lock_settings)) {
       host.reached_point = [this](Env& client, const std::string& point) {
         return reach_point(world_.node(client.id()), point);
       };

@@ -241,7 +241,12 @@ std::string estimate_of(assess::Plan& plan, const Outcome& outcome, Duration one
     return "compares overlapping requests with their serial orders. Faults need an invariant or a "
            "lock";
   std::vector<assess::Trial> trials = plan.next_round();
-  if (trials.size() == 1 && trials.front().is_probe) trials = plan.next_round();
+  for (; !plan.is_complete() && !trials.empty(); trials = plan.next_round()) {
+    // Programs that need more clients or rivals are observed again.
+    const assess::Trial& probe = trials.front();
+    if (!probe.is_silent && probe.scenario.faults.empty())
+      plan.learn(probe, assess::run_trial(probe, {}).outcome);
+  }
   if (!plan.is_complete()) return "none, because the programs did no work that could be tested";
   std::size_t faults = 0;
   for (const assess::Trial& trial : trials)

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "cli/assess/acceptance.hpp"
+#include "cli/assess/misconduct_words.hpp"
 #include "cli/assess/other_lock.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
@@ -79,6 +80,10 @@ void Investigation::explain() {
       reports::Diagnosis{.result = property + " was violated",
                          .cause = "The failure did not recur with the same seed, "
                                   "so the target is not deterministic."});
+  if (finding_.kind == FindingKind::bug && property == "belief-exclusion") {
+    if (const auto misconduct = assess::misconduct_behind(run_, found_.trial, type_))
+      explain_misconduct(*misconduct, run_, diagnosis);
+  }
   if (type_.is_program && run_.trace.entries.empty() && diagnosis.fix.text.empty())
     diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
 }

@@ -79,6 +79,8 @@ class TestRun {
     for (std::size_t i = 0; i < list.size(); ++i) {
       const reports::TestFinding& shrunk = explained[i].finding;
       findings.correct_blame(list[i], {shrunk.kind, shrunk.id, list[i].symptom.property});
+      if (plan_->type().is_program && shrunk.kind == FindingKind::bug)
+        findings.blame_needed_faults(list[i], explained[i].run, plan_->type());
     }
     SerialTest serial(job_, findings);
     if (std::optional<Explained> found = compare(serial)) explained.push_back(std::move(*found));

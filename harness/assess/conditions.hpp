@@ -24,7 +24,8 @@ enum class Variation : std::uint8_t {
   checked_rounds,
   thread_switches,
   slow_holder,
-  outage
+  outage,
+  fault_pairs
 };
 
 /// Something that happens in production: a fault, or a kind of load.
@@ -67,6 +68,7 @@ constexpr Condition thread_switches{FaultId::contention, "thread switches",
 constexpr Condition slow_holder{FaultId::pause, "holds beyond the waiters' timeout",
                                 Variation::slow_holder};
 constexpr Condition outage{FaultId::server_restart, "long outages", Variation::outage};
+constexpr Condition fault_pairs{FaultId::contention, "pairs of faults", Variation::fault_pairs};
 constexpr Condition long_work{FaultId::long_work, "work longer than the lease"};
 
 constexpr Condition long_pause{FaultId::pause, "client pauses"};

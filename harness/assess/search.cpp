@@ -8,6 +8,7 @@
 #include "core/cancellation.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/assess/status/stalls.hpp"
 #include "harness/isolation/divergence.hpp"
 
 namespace lockstep::assess {
@@ -20,7 +21,8 @@ constexpr Duration longest_search_after_bug = 60s;
 constexpr std::uint64_t attempts_per_short_run = 6;
 
 std::uint64_t work_of(const Trial& trial) {
-  if (trial.is_probe) return 0;
+  const bool has_faults = !trial.attempts.empty() || !trial.scenario.faults.empty();
+  if (trial.is_probe && !(trial.is_optional && has_faults)) return 0;
   return 1 + trial.attempts.size() / attempts_per_short_run + trial.episode_faults.size();
 }
 
@@ -31,6 +33,7 @@ std::uint64_t expected_work_after(const Trial& trial) {
 
 /// A quick test ends at any bug.
 bool has_final_bug(const Findings& findings, const SearchOptions& options) {
+  if (findings.has_bug_without_fault && findings.has_bug_beyond_one_server()) return true;
   return options.runs &&
          (options.runs == 1 ? findings.has_bug() : findings.has_bug_beyond_one_server());
 }
@@ -112,7 +115,7 @@ class Round {
     TrialRun made = run_trial(trial, options_.bounds);
     if (CancellationScope::is_cancelled()) return std::nullopt;
     if (!type_.is_program) return made;
-    if (options_.on_bug && !trial.is_silent) report_fresh_bug(trial, made, index);
+    if (is_first_ && options_.on_bug && !trial.is_silent) report_fresh_bug(trial, made, index);
     // The first probe also shows whether a program is deterministic.
     if (is_first_ && index == 0 && made.outcome.gave_up.empty() && made.outcome.failure.empty()) {
       Outcome checked = made.outcome;
@@ -144,6 +147,24 @@ class Round {
     }
   }
 
+  std::function<Outcome(const Scenario&)> plain_run() const {
+    return [this](const Scenario& one) { return run_trial({one}, options_.bounds).outcome; };
+  }
+
+  /// If a bug turns out to need no fault, the rest of the plan would only show it again.
+  bool needs_control(const Trial& trial, const TrialRun& made, const TrialResult& result) const {
+    return type_.is_program && options_.runs != 1 && !trial.is_silent && !trial.saved &&
+           !trial.is_probe && result.symptom && result.symptom->kind == FindingKind::bug &&
+           !made.outcome.record.faults.empty();
+  }
+
+  static Trial control_of(const TrialRun& made) {
+    return {.scenario = without_faults(made.outcome.scenario, 1).front(),
+            .conditions = {conditions::contention},
+            .reports_risks = false,
+            .is_optional = true};
+  }
+
   void run_lane(std::size_t index, bool postpones) {
     const CancellationScope scope(options_.should_stop);
     report_kept_bugs();
@@ -157,6 +178,15 @@ class Round {
       if (result.symptom &&
           fails_by_long_work_alone(trial, *result.symptom, type_, options_.bounds))
         result.symptom->id = name_of(FaultId::long_work);
+      if (type_.is_program && result.symptom && !trial.is_silent) {
+        if (stalls_without_faults(made.outcome, *result.symptom, plain_run())) {
+          result.symptom.reset();
+          result.stall = stall_without_faults;
+        } else if (!is_first_ && options_.on_bug) {
+          report_fresh_bug(trial, made, index);
+        }
+      }
+      if (postpones && needs_control(trial, made, result)) lane.steps.push_back({control_of(made)});
       const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
                                    result.symptom->kind == FindingKind::bug;
       std::uint64_t new_work = 0;
@@ -192,7 +222,8 @@ class Round {
 
   void add_unmade(const Trial& trial) {
     findings_.plan(trial);
-    if (type_.is_program && trial.attempts.empty()) ++findings_.missing_runs;
+    const bool is_search = trial.is_optional && trial.is_probe && !trial.scenario.faults.empty();
+    if (type_.is_program && trial.attempts.empty() && !is_search) ++findings_.missing_runs;
   }
 
   void add(Lane& lane) {
@@ -237,7 +268,7 @@ class Round {
 bool is_enough(const Findings& findings, std::uint64_t trials, const Plan& plan,
                const SearchOptions& options) {
   if (has_final_bug(findings, options)) return true;
-  if (!plan.is_complete()) return false;
+  if (!plan.is_complete() || (plan.has_search_left() && !findings.has_bug())) return false;
   if (options.runs) return trials >= *options.runs;
   const Duration budget =
       findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;

@@ -13,6 +13,14 @@
 
 namespace lockstep::assess {
 
+/// Whom a fault hits.
+enum class Victim : std::uint8_t {
+  visitor,        // of the point, such as the holder
+  first_waiter,   // These two need no point.
+  middle_waiter,  // between two other waiters
+  other_peers     // the fault's targets without the visitor
+};
+
 /// A fault whose step is a point.
 struct PointFault {
   Fault fault;
@@ -22,6 +30,9 @@ struct PointFault {
   /// It hits the client's next request to the same server, which may be a retry. If it has a step,
   /// the server is that of the step.
   std::optional<Fault> second{};
+  Victim victim = Victim::visitor;
+  /// Which of a holder's visits of the point within one hold it waits for; zero stands for any.
+  std::uint32_t position = 0;
 };
 
 /// What the rivals of a client at some point do in a run without faults.
@@ -29,6 +40,7 @@ struct Rivalry {
   std::set<std::string> data{};  // the locks, tables and keys that both use, without their IDs
   Duration period{};             // in which a rival comes by
   bool is_about_reported_hold = false;
+  Duration lease{};  // If the fault outlasts one, a rival must come after it has ended.
 
   bool exists() const { return !data.empty() || is_about_reported_hold; }
 };
@@ -84,6 +96,8 @@ struct Trial {
   std::optional<MatrixRun> matrix_run{};
   /// Its last condition is long work that comes with its fault, so --faults need not select it.
   bool needs_long_work = false;
+  bool awaits_turns = false;               // It goes on until the lock has changed hands enough.
+  std::set<std::string> attempt_points{};  // at which clients ask for a lock
 
   /// Whether a holder is paused during a server's fault until a rival comes by. That pause may
   /// outlast the lease, and so cause a failure by itself.

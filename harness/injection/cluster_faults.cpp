@@ -305,6 +305,10 @@ void Episodes::add(const ClusterRecipe& recipe, Random& random, EpisodeStart sta
   if (end_ == 0s) start = EpisodeStart::after_recovery;
   const bool at_grant = end_ == 0s && facts_.has_holds;
   auto [leader, other] = leader_and_other(facts_, group, random);
+  // Among peers that elect nobody, the holder of the lock has the leader's part.
+  const bool holder_leads = facts_.was_observed && facts_.leaders.empty() &&
+                            !group.has_leader_pattern && !facts_.has_separate_clients();
+  if (at_grant && holder_leads && !recipe.must_be_first) leader = "self";
   if (start == EpisodeStart::at_election && !leader.ends_with(":leader"))
     start = EpisodeStart::during_last;
   const bool overlaps = start != EpisodeStart::after_recovery;

@@ -105,9 +105,6 @@ void DeploymentCluster::introduce_services() {
     if (flood) give_up(*flood);
     if (parts_->servers.is_hopeless()) world().stop();
   };
-  programs().on_datagram = [this](NodeId from, NodeId to) {
-    uses_datagrams_ |= from != to && !role_of(from).cluster.empty() && !role_of(to).cluster.empty();
-  };
 }
 
 void DeploymentCluster::add_conductor() {
@@ -309,7 +306,6 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   if (!has_reported_holds) inferred_ = std::move(inferred);
   parts_->leaders.complete(record);
   parts_->servers.complete(record.cluster);
-  record.cluster.uses_datagrams = uses_datagrams_;
   record.cluster.log_patterns = parts_->log_patterns.all();
   grant_warning_ = parts_->grants.complete(record);
 }

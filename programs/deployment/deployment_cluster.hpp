@@ -100,7 +100,6 @@ class DeploymentCluster final : public Launcher {
   ReplicaRecovery recovery_;
   bool has_own_nodes_ = false;
   bool is_cluster_ready_ = false;
-  bool uses_datagrams_ = false;
   std::string grant_warning_;
   std::set<std::string> unreadable_services_;
   std::string useless_redirect_;

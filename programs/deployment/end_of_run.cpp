@@ -103,6 +103,7 @@ void DeploymentCluster::settle() {
 bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   if (!parts_ || !finish_membership_changes()) return true;
   const WorldTime healed = now();
+  Launcher::run_after_faults(liveness_bound);
   if (!run_while([this] { return is_starting(); }, longest_start - (healed - WorldTime{})))
     return true;
   give_up_if_not_started();

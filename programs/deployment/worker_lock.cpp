@@ -7,6 +7,7 @@
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
 #include "core/program_settings.hpp"
+#include "core/rival_settings.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/launcher.hpp"
 #include "programs/workers/start_date.hpp"
@@ -22,7 +23,19 @@ std::vector<std::string> service_nodes(const Settings& settings) {
 
 /// The bound is generous, because each worker has its own retry policy: polling or notification.
 Duration liveness_bound(const Settings& settings) {
-  return settings.duration("lease") * 6 + 30s;
+  return settings.duration("lease") * 6 + 30s + duration_or_zero(settings, period_setting) * 4;
+}
+
+/// A test learns these from its runs without faults.
+std::vector<Parameter> parameters_of_rivals() {
+  return {{turns_setting,
+           std::string(turns::unknown),
+           "how often the lock is acquired: repeated, kept by a leader, once, or unknown",
+           {turns::unknown, turns::repeated, turns::kept, turns::once}},
+          {rival_interval_setting, Duration(0s),
+           "start a program that has ended again after at most this time, or never if it is 0"},
+          {period_setting, Duration(0s), "how long a scheduled program leaves a free lock alone"},
+          {attempts_setting, std::string(), "hashes of the requests that ask for each lock"}};
 }
 
 }  // namespace
@@ -54,6 +67,7 @@ void add_worker_lock() {
                       "how many may hold each reported lock at once, or 0 if it is no semaphore",
                       {},
                       from_to(0, most_permits)}};
+  std::ranges::move(parameters_of_rivals(), std::back_inserter(lock.parameters));
   lock.server_names = service_nodes;
   lock.interpret = redis::interpret_any_key;  // locks::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;

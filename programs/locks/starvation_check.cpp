@@ -14,7 +14,11 @@ constexpr Duration longest_break = 10s;
 }  // namespace
 
 void StarvationCheck::on_idle(sim::Node& client) {
-  if (!uses_inferred_locks || rivals_.erase(client.id()) == 0) return;
+  if (uses_inferred_locks) stop(client);
+}
+
+void StarvationCheck::stop(sim::Node& client) {
+  if (rivals_.erase(client.id()) == 0) return;
   stopped_.push_back(&client);
   client.world().call_at(client.world().now(), [&client] { client.pause(); });
 }

@@ -22,6 +22,8 @@ class StarvationCheck {
 
   /// The client holds no lock and is in no attempt, so that stopping it keeps nobody out.
   void on_idle(sim::Node& client);
+  /// Pauses such a client until the end of the check, if it is a rival.
+  void stop(sim::Node& client);
   /// Whether the client is a rival that must not ask for a lock now. Stopping only the thread that
   /// asks is better than on_idle, which also stops the renewals of a leaked grant.
   bool holds_back(const sim::Node& client) const { return rivals_.contains(client.id()); }

@@ -39,6 +39,13 @@ void WorkerCluster::record_events() {
   programs_.on_call_failure = [this](Env& env, CallFailure failure, const auto& done) {
     events_.fail_next_call(env.id(), failure, done);
   };
+  programs_.on_datagram = [this](NodeId from, NodeId to) {
+    const auto is_peer = [this](NodeId node) {
+      return host_->record.cluster.groups.empty() ? clients_.contains(node)
+                                                  : !role_of(node).cluster.empty();
+    };
+    uses_datagrams_ |= from != to && is_peer(from) && is_peer(to);
+  };
   programs_.on_disk_error = [this] { failed_disk_calls_.insert(now()); };
   programs_.is_local_store = [this](const Env& env, std::string_view bytes, bool is_from_server) {
     return is_plain_client(env) && begins_store_protocol(bytes, is_from_server);
@@ -70,7 +77,9 @@ void WorkerCluster::record_events() {
     return is_plain_client(env) ? points_->before_sqlite_call(env, step) : nullptr;
   };
   programs_.before_shared_file_call = [this](Env& env, const Event& call) {
-    if (clients_.contains(env.id())) points_->before_file_call(env, call);
+    if (!clients_.contains(env.id())) return;
+    clients_.at(env.id()).next_file_call = call;
+    points_->before_file_call(env, call);
   };
 }
 
@@ -164,6 +173,7 @@ void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) 
   sim::Node& node = world_->node(client.seen.node);
   locks::WatchedLock& lock = locks_.reported(message.lock);
   const bool holds_nothing = client.session->open_holds().empty();
+  if (message.kind == Kind::releases || message.kind == Kind::lost) client.last_release = now();
   if (message.kind == Kind::wants) {
     if (holds_nothing && starvation_.holds_back(node) && !locks_.is_in_attempt(node)) {
       programs_.holds_back_writer = [this, &node] { return starvation_.holds_back(node); };

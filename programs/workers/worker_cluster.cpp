@@ -83,6 +83,7 @@ void WorkerCluster::arrive(Host host) {
   host_ = std::make_unique<Host>(std::move(host));
   for (const Place& place : host_->clients) clients_[place.node].seen = {place.name, place.node};
   programs_.attempt = host_->attempt;
+  rivals_.emplace(host_->scenario, host_->record);
   if (host_->fresh_start) programs_.start_mode = programs::StartMode::fresh;
   const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
   if (!date) return programs_.give_up(date.error().text);
@@ -163,6 +164,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));
+  note_wait(client, true);
   const std::unique_ptr<WorkerSession> session = std::move(client.session);
   locks_.on_exit(world_->node(env.id()));
   client.finished = ended && ended->status == 0 && ended->signal == 0;
@@ -175,8 +177,12 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
     client.finished = false;
     co_await exit_after_sigterm(env);
   }
-  if (!ended || client.finished) co_return false;
-  note_failure(env, *ended);
+  if (!ended) co_return false;
+  if (!client.finished) note_failure(env, *ended);
+  if (client.finished || (rivals_->is_open() && refused_exits_.contains(now()))) {
+    const bool is_needed = co_await wait_until_needed(env);
+    co_return is_needed;
+  }
   if (failures_.lacks_dependency(env.name())) co_return false;
   // One that has said nothing yet may have found no server, or no free lock, and given up.
   Duration& restart = client.restart_delay;
@@ -332,6 +338,7 @@ std::vector<SuspectedWait> WorkerCluster::suspected_waits(const locks::LockKeys&
 
 bool WorkerCluster::has_unserved_waiter() const {
   if (has_crashed_in_test()) return false;
+  if (awaits_hold()) return true;
   const WorldTime healed = host_->record.healed_at;
   // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
   if (locks_.has_unserved_report(healed) && !unfinished_clients().empty()) return true;
@@ -361,6 +368,7 @@ void WorkerCluster::leave(Record& record) {
   if (points_) points_->complete(*log);
   record.events = log;
   record.starvation = starved_;
+  record.cluster.uses_datagrams = uses_datagrams_;
   permit_count_.add_result_to(record);
   complete_record(record, *log);
   claim_what_holds_declare(record);
@@ -403,7 +411,8 @@ void WorkerCluster::collect_problems(const Record& record) {
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
   const bool is_stuck =
-      (kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter()) ||
+      ((kinds_seen_.contains(ProtocolMessage::Kind::wants) || (waits_ && !record.history.empty())) &&
+       has_unserved_waiter()) ||
       (application.is_deployment && !record.history.empty());
   problems_.has_nothing_to_check = nothing_happened && !is_stuck && application.is_deployment;
   problems_.has_spinning_thread = programs_.has_spinning_thread();
@@ -426,7 +435,7 @@ void WorkerCluster::collect_problems(const Record& record) {
 
 /// These clients may be starved or deadlocked, but the run cannot show it.
 void WorkerCluster::warn_about_waiting(const Record& record) {
-  if (!record.suspected_waits.empty() || record.beliefs.empty()) return;
+  if (!record.suspected_waits.empty() || record.beliefs.empty() || waits_) return;
   const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
   const Belief& last = record.beliefs.back();
   if (!locks::acquired_after_faults(record)) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/guests.hpp"
+#include "core/waits.hpp"
 #include "formats/protocols/output_tail.hpp"
 #include "formats/protocols/worker_protocol.hpp"
 #include "programs/events/point_watch.hpp"
@@ -19,6 +20,7 @@
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
 #include "programs/workers/resource_log.hpp"
+#include "programs/workers/rival_supply.hpp"
 #include "programs/workers/secret_mask.hpp"
 #include "programs/workers/worker_session.hpp"
 #include "sim/world.hpp"
@@ -35,6 +37,8 @@ class WorkerCluster : public Guests {
   std::optional<Duration> start_date() const override { return start_date_; }
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
+  /// Only begins to follow the waiters, and so returns false.
+  bool run_after_faults(Duration liveness_bound) override;
   void check_for_starvation(Duration liveness_bound) override {
     find_starved_client(liveness_bound);
     count_permits(liveness_bound);
@@ -106,7 +110,24 @@ class WorkerCluster : public Guests {
     Duration restart_delay{};
     bool finished = false;
     WorldTime started{};
+    WorldTime last_release{};
+    Event next_file_call{};  // A call becomes an event only when it returns.
   };
+  struct LearnedWait {
+    std::string lock;
+    WorldTime first{};  // attempt
+    WorldTime last{};
+    bool is_blocked = false;
+  };
+
+  /// Returns true when the node's program must start again, or false if it never will.
+  Task<bool> wait_until_needed(Env& env);
+  /// Whether the lock has yet to show that it works after the faults.
+  bool awaits_hold() const;
+  void follow_waiters();
+  std::optional<LearnedWait> wait_of(const Client& client) const;
+  void note_wait(Client& client, bool is_exiting);
+  void stop_if_idle(const Client& client);
 
   void apply(Client& client, const ProtocolMessage& message, int pid);
   void watch_waits(Client& client, const ProtocolMessage& message);
@@ -137,6 +158,8 @@ class WorkerCluster : public Guests {
   sim::World* world_ = nullptr;  // known once the first node has started
   std::map<NodeId, Client> clients_;
   std::map<NodeId, Client> holding_servers_;
+  std::optional<RivalSupply> rivals_;
+  std::optional<Waits> waits_;  // only after the faults
   locks::LockWatch locks_;
   locks::StarvationCheck starvation_{locks_};
   locks::PermitCount permit_count_{locks_};
@@ -159,6 +182,7 @@ class WorkerCluster : public Guests {
   std::set<WorldTime> refused_exits_;
   std::set<WorldTime> failed_disk_calls_;
   std::shared_ptr<EventLog> finished_log_;
+  bool uses_datagrams_ = false;          // between peers
   bool has_uncaught_exception_ = false;  // after the first hold
   Problems problems_;
 };

@@ -1,6 +1,7 @@
 #include "harness/assess/experiments/director.hpp"
 
 #include <algorithm>
+#include <map>
 #include <ranges>
 
 #include "backends/backend.hpp"
@@ -8,6 +9,7 @@
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/violation.hpp"
+#include "harness/assess/experiments/wait_order.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/fault_director.hpp"
 #include "harness/injection/aim.hpp"
@@ -35,6 +37,18 @@ bool has_seen_enough(const Record& record, WorldTime now) {
   }
   if (!record.cluster.groups.empty()) return elapsed >= observation_of_cluster;
   return elapsed >= (record.beliefs.empty() ? longest_observation : usual_observation);
+}
+
+/// A schedule may leave the lock alone for minutes, which costs nothing while the programs sleep.
+bool has_seen_turns(const Trial& trial, const Record& record, WorldTime now,
+                    std::size_t visits_since_hold) {
+  constexpr Duration longest_schedule = 16min;
+  constexpr std::size_t most_visits_of_sleepers = 12;
+  const std::vector<Belief>& holds = record.beliefs;
+  if (holds.empty() || std::ssize(holds) > trial.scenario.clients + 1) return true;
+  const bool is_held = std::ranges::count(holds, never, &Belief::to) > 0;
+  const bool are_asleep = !is_held && visits_since_hold <= most_visits_of_sleepers;
+  return now - holds.back().from >= (are_asleep ? longest_schedule : longest_observation);
 }
 
 std::string_view server_of_point(std::string_view point) {
@@ -66,17 +80,21 @@ struct DirectorState {
   WorldTime latest_end_{};
   WorldTime gave_up_at_{};
   bool has_made_last_ = false;
+  std::size_t holds_seen_ = 0;
+  std::size_t visits_since_hold_ = 0;  // of all clients, outside holds
+  std::map<std::string, std::map<std::string, std::uint32_t>> positions_;  // by client and point
 };
 
 class Director final : public FaultDirector, private DirectorState {
  public:
   Director(const Trial& trial, TrialRun& run)
-      : trial_(trial), run_(run), is_open_(trial.attempts.size(), true) {}
+      : trial_(trial), run_(run), is_open_(trial.attempts.size(), true),
+        order_(trial.attempt_points) {}
 
   std::vector<Fault> faults_at(const std::string& point, const std::string& client,
                                std::uint32_t occurrence, const Record& record,
                                WorldTime now) override {
-    first_visit_ = std::min(first_visit_, now);
+    note_visit(point, client, record, now);
     if (second_ != nullptr && client == target_ && is_due_for_second(point, record, now)) {
       const std::size_t attempt = run_.attempts_of_faults.back();
       return {noted(*std::exchange(second_, nullptr), attempt, now)};
@@ -88,12 +106,18 @@ class Director final : public FaultDirector, private DirectorState {
     const bool awaits_exact = has_open(Placement::exact);
     for (std::size_t i = 0; i < is_open_.size(); ++i) {
       const Attempt& attempt = trial_.attempts[i];
-      const Trigger& when = attempt.setup.value_or(attempt.main).fault.when;
-      if (!is_open_[i] || when.step != point) continue;
+      const PointFault& first = attempt.setup ? *attempt.setup : attempt.main;
+      const Trigger& when = first.fault.when;
+      if (!is_open_[i] || !is_at_its_place(first, point, client, record, now)) continue;
       const bool is_due = attempt.placement == Placement::exact
                               ? when.occurrence == occurrence
                               : is_calm && !awaits_exact && now >= attempt.not_before;
-      if (is_due) return inject(i, attempt.setup.has_value(), client, now);
+      if (!is_due) continue;
+      std::vector<Fault> faults = inject(i, attempt.setup.has_value(), client, now);
+      if (first.victim == Victim::other_peers) std::erase(faults.back().targets, client);
+      if (is_waiter(first.victim))
+        faults.back().targets = {order_.waiter_in(first.victim, record, now)};
+      return faults;
     }
     return {};
   }
@@ -103,6 +127,7 @@ class Director final : public FaultDirector, private DirectorState {
     is_open_.assign(is_open_.size(), true);
     run_.was_made.assign(is_open_.size(), false);
     run_.attempts_of_faults.clear();
+    order_ = WaitOrder(trial_.attempt_points);
   }
 
   WorldTime idle_until() const override { return idle_until_; }
@@ -110,8 +135,11 @@ class Director final : public FaultDirector, private DirectorState {
   bool ends_at_grant() const override { return newest_ != nullptr && newest_->ends_at_grant; }
 
   bool is_done(const Record& record, WorldTime now) override {
+    if (trial_.awaits_turns && !has_seen_turns(trial_, record, now, visits_since_hold_))
+      return false;
     if (trial_.ends_when_seen) return has_seen_enough(record, now);
-    if (trial_.is_probe && trial_.scenario.faults.empty()) return has_outlasted_start(record, now);
+    if (trial_.is_probe && trial_.scenario.faults.empty() && trial_.attempts.empty())
+      return has_outlasted_start(record, now);
     if (has_made_last_) return now >= end_of_newest(record, now);
     const WorldTime calm = calm_at(record, now);
     if (awaited_ && now > calm + trial_.pacing.patience) {
@@ -129,6 +157,29 @@ class Director final : public FaultDirector, private DirectorState {
   }
 
  private:
+  static bool is_waiter(Victim victim) {
+    return victim == Victim::first_waiter || victim == Victim::middle_waiter;
+  }
+
+  void note_visit(const std::string& point, const std::string& client, const Record& record,
+                  WorldTime now) {
+    first_visit_ = std::min(first_visit_, now);
+    // A client is at a point when it reports a hold.
+    if (std::exchange(holds_seen_, record.beliefs.size()) != record.beliefs.size())
+      positions_[client].clear();
+    const bool is_free = !record.beliefs.empty() && record.beliefs.back().to != never;
+    visits_since_hold_ = is_free ? visits_since_hold_ + 1 : 0;
+    ++positions_[client][point];
+    if (!trial_.attempt_points.empty()) order_.on_visit(point, client, record, now);
+  }
+
+  bool is_at_its_place(const PointFault& one, const std::string& point, const std::string& client,
+                       const Record& record, WorldTime now) {
+    if (is_waiter(one.victim)) return !order_.waiter_in(one.victim, record, now).empty();
+    return one.fault.when.step == point &&
+           (one.position == 0 || positions_[client][point] == one.position);
+  }
+
   /// A server may need longer to start than the whole duration, which would leave no time for
   /// faults.
   bool has_outlasted_start(const Record& record, WorldTime now) const {
@@ -209,6 +260,7 @@ class Director final : public FaultDirector, private DirectorState {
   const Trial& trial_;
   TrialRun& run_;
   std::vector<bool> is_open_;
+  WaitOrder order_;
 };
 
 /// A plugin runs in a child process, which returns no record. Only a failure needs one.

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <map>
-#include <span>
 #include <utility>
 
 #include "core/events.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
+#include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/run.hpp"
 
@@ -14,7 +15,37 @@ namespace lockstep::assess {
 namespace {
 
 /// Each kind costs a run.
-constexpr std::size_t most_kinds = 3;
+constexpr std::size_t most_kinds_per_lock = 3;
+
+/// Of equal ones the first is best, because its run is the shortest.
+bool is_riskier(const Heartbeat& one, const Heartbeat& known) {
+  return one.silence > known.silence + 5ms;
+}
+
+struct GuardingHold {
+  const Belief* hold;
+  std::string client;
+  std::pair<std::string, Duration> lock;  // its name without IDs, and its lease
+};
+
+/// The finished holds, without those of a framework's own locks.
+std::vector<GuardingHold> guarding_holds(const Record& record) {
+  constexpr std::size_t most_holds = 500;
+  const std::vector<const ObservedGrant*> guarding = guarding_grants(record);
+  std::vector<GuardingHold> holds;
+  for (const Belief& hold : record.beliefs) {
+    if (hold.end == BeliefEnd::run_ended || holds.size() == most_holds) continue;
+    const ObservedGrant* const grant = grant_of(hold, record);
+    if (!reports_holds(record) && std::ranges::count(guarding, grant) == 0) continue;
+    // A lease that the client computes from its clock differs a little each time.
+    const Duration lease =
+        grant == nullptr ? 0s : std::chrono::round<std::chrono::milliseconds>(grant->hold.lease / 100) * 100;
+    holds.push_back({&hold,
+                     record.processes.at(static_cast<std::size_t>(hold.process)),
+                     {without_ids(hold.lock), lease}});
+  }
+  return holds;
+}
 
 /// The holder's requests up to the end of the hold that may keep its lock.
 std::vector<const Event*> possible_renewals(const Belief& hold, const Outcome& fault_free) {
@@ -42,31 +73,60 @@ std::vector<const Event*> possible_renewals(const Belief& hold, const Outcome& f
 
 }  // namespace
 
-std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free) {
-  const Record& record = fault_free.record;
-  if (!record.events) return {};
-  constexpr std::size_t most_holds = 20;
-  std::map<std::string, Heartbeat> riskiest;  // by shape
-  for (const Belief& hold :
-       std::span(record.beliefs).first(std::min(record.beliefs.size(), most_holds))) {
-    if (hold.end == BeliefEnd::run_ended) continue;
+std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free, bool with_ends) {
+  if (!fault_free.record.events) return {};
+  std::map<std::pair<std::string, Duration>, std::map<std::string, Heartbeat>> riskiest;
+  for (const auto& [hold, client, lock] : guarding_holds(fault_free.record)) {
+    const auto add = [&, &by_shape = riskiest[lock]](const std::string& shape, Heartbeat one) {
+      Heartbeat& known = by_shape.try_emplace(shape, one).first->second;
+      if (is_riskier(one, known)) known = std::move(one);
+    };
     std::map<std::pair<std::string, std::string>, WorldTime> previous;  // by server and shape
-    for (const Event* event : possible_renewals(hold, fault_free)) {
+    WorldTime last = hold->from;
+    for (const Event* event : possible_renewals(*hold, fault_free)) {
       WorldTime& before =
-          previous.try_emplace({event->server, event->shape}, hold.from).first->second;
+          previous.try_emplace({event->server, event->shape}, hold->from).first->second;
       const Duration silence = event->sent - std::exchange(before, event->sent);
-      if (event->sent <= hold.from || event->sent >= hold.to) continue;
-      const Heartbeat one{event->client, event->sent, silence, hold.to};
-      Heartbeat& known = riskiest.try_emplace(event->shape, one).first->second;
-      // Of equal ones the first is best, because the hold must outlast the lease that it shortens.
-      if (silence > known.silence * 11 / 10) known = one;
+      if (event->sent <= hold->from || event->sent >= hold->to) continue;
+      add(event->shape, {client, event->sent, silence, hold->to, lock.second, event->server});
+      last = event->sent;
     }
+    if (with_ends) add("", {client, hold->to, hold->to - last, hold->to, lock.second});
   }
   std::vector<Heartbeat> heartbeats;
-  for (const auto& [shape, one] : riskiest) heartbeats.push_back(one);
-  sort_stably_by(heartbeats, [](const Heartbeat& one) { return -one.silence; });
-  heartbeats.resize(std::min(heartbeats.size(), most_kinds));
+  for (const auto& [lock, by_shape] : riskiest) {
+    std::vector<Heartbeat> own;
+    for (const auto& [shape, one] : by_shape) own.push_back(one);
+    sort_stably_by(own, [](const Heartbeat& one) { return -one.silence; });
+    std::copy_n(own.begin(), std::min(own.size(), most_kinds_per_lock), std::back_inserter(heartbeats));
+  }
+  sort_stably_by(heartbeats, [](const Heartbeat& one) { return one.lease - one.silence; });
   return heartbeats;
+}
+
+std::vector<Heartbeat> beginnings_of_longest_holds(const Outcome& fault_free) {
+  if (!fault_free.record.events) return {};
+  const EventLog& log = *fault_free.record.events;
+  std::map<std::pair<std::string, Duration>, Heartbeat> longest;
+  bool are_alike = true;
+  for (const GuardingHold& one : guarding_holds(fault_free.record)) {
+    const Belief& hold = *one.hold;
+    Heartbeat begin{one.client, hold.from + 2ms, hold.to - hold.from, hold.to, one.lock.second};
+    for (auto event = std::ranges::lower_bound(log.events, hold.from, {}, &Event::sent);
+         event != log.events.end() && event->sent < hold.to && begin.server.empty(); ++event) {
+      if (event->client != one.client || !event->locks.empty()) continue;
+      begin.sent = event->server.empty() ? begin.sent : event->sent;
+      begin.server = event->server;
+    }
+    Heartbeat& known = longest.try_emplace(one.lock, begin).first->second;
+    are_alike &= std::chrono::abs(begin.silence - known.silence) <= known.silence / 20 + 20ms;
+    if (is_riskier(begin, known)) known = begin;
+  }
+  std::vector<Heartbeat> beginnings;
+  for (const auto& [lock, one] : longest) {
+    if (!are_alike || longest.size() > 1) beginnings.push_back(one);
+  }
+  return beginnings;
 }
 
 std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free) {
@@ -95,6 +155,8 @@ std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free) {
 
 Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free) {
   fault.when = {.at = heartbeat.sent - 1ms};
+  if (fault.kind == FaultKindId::delay && !heartbeat.server.empty())
+    fault.targets.front() = heartbeat.server;
   std::ranges::replace(fault.targets, std::string("self"), heartbeat.client);
   Scenario scenario = fault_free.scenario;
   const WorldTime end = std::max(heartbeat.end_of_hold, heartbeat.sent + fault.lasts) + 1s;

@@ -8,11 +8,14 @@
 
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
+#include "core/holders.hpp"
 #include "core/order.hpp"
 #include "core/program_settings.hpp"
+#include "core/without_ids.hpp"
 #include "harness/analysis/thresholds.hpp"
 #include "harness/assess/experiments/heartbeats.hpp"
 #include "harness/assess/status/exposure.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/shrink/shrinking.hpp"
@@ -30,9 +33,13 @@ Scenario with_work(Scenario scenario, Duration work) {
 
 class MarginSearch {
  public:
-  MarginSearch(const FaultScale& scale, const LockType& type, Duration work, std::int64_t relied_on,
-               const std::function<Outcome(const Scenario&)>& run)
-      : scale_(scale), type_(type), work_(work), relied_on_(relied_on), run_(run) {}
+  MarginSearch(const FaultScale& scale, const LockType& type, const Outcome* fault_free,
+               std::int64_t relied_on, const std::function<Outcome(const Scenario&)>& run)
+      : scale_(scale), type_(type), relied_on_(relied_on), run_(run) {
+    if (fault_free == nullptr || fault_free->record.beliefs.empty()) return;
+    measured_lock_ = without_ids(fault_free->record.beliefs.front().lock);
+    work_ = longest_hold_of_measured_lock(fault_free->record);
+  }
 
   bool is_conclusive() const { return is_conclusive_ && !CancellationScope::is_cancelled(); }
 
@@ -65,10 +72,32 @@ class MarginSearch {
     return safe;
   }
 
+  /// A rival may come some time after a lease that no request shows has ended. So only the last
+  /// refusal proves that the lease was still there. Returns nothing unless that came shortly before.
+  std::optional<std::int64_t> time_to_last_refusal(const Scenario& paused, const Heartbeat& one) {
+    const Outcome outcome = run_(paused);
+    const std::vector<Belief>& holds = outcome.record.beliefs;
+    const auto own = std::ranges::find_if(holds, [&](const Belief& hold) {
+      return hold.from <= one.sent && one.sent <= hold.to &&
+             outcome.record.processes.at(static_cast<std::size_t>(hold.process)) == one.client;
+    });
+    if (own == holds.end() || allows_several_holders(*own) || !is_exposed(outcome)) return {};
+    const auto rival = std::ranges::find(own + 1, holds.end(), own->lock, &Belief::lock);
+    if (rival == holds.end() || rival->from >= own->to) return {};
+    const std::optional<WorldTime> refusal = last_refusal_before(*rival, outcome.record);
+    if (!refusal || rival->from - *refusal > (rival->from - own->from) / 5) return {};
+    return rounded_down(*refusal - one.sent);
+  }
+
+  std::int64_t rounded_down(Duration length) const {
+    const std::vector<std::int64_t> sizes = sizes_below(length.count() + 1);
+    return sizes.empty() ? 0 : sizes.back();
+  }
+
   /// A program's work is lengthened by a slow reply, so its margin is the hold that this led to.
   std::int64_t work_at(std::int64_t delay) {
-    const std::vector<std::int64_t> sizes = sizes_below(holds_[delay].count() + 1);
-    return sizes.empty() ? delay : sizes.back();
+    const std::int64_t work = rounded_down(holds_[delay]);
+    return work == 0 ? delay : work;
   }
 
  private:
@@ -84,14 +113,24 @@ class MarginSearch {
     return sizes;
   }
 
+  Duration longest_hold_of_measured_lock(const Record& record) const {
+    Duration longest{};
+    for (const Belief& hold : record.beliefs) {
+      if (hold.end != BeliefEnd::run_ended && without_ids(hold.lock) == measured_lock_)
+        longest = std::max(longest, hold.to - hold.from);
+    }
+    return longest;
+  }
+
   /// If no request shows the grants, a pause has still used up the lease once the hold is longer.
   /// That is not so for a holder that outlasts its lease in any case, because it must renew it.
   Duration overrun_of(const Outcome& outcome, std::int64_t size) const {
-    const Duration hold = longest_hold_in(outcome.record);
+    const Duration hold = longest_hold_of_measured_lock(outcome.record);
+    const Duration lease = type_.lease - type_.lease_error;
     const bool is_hidden = type_.hides_grants && type_.lease_is_known &&
                            scale_.id == FaultId::pause &&
                            std::max(work_, hold - Duration(size)) < type_.lease;
-    return std::max<Duration>(overrun_in(outcome.record), is_hidden ? hold - type_.lease : 0s);
+    return std::max<Duration>(overrun_in(outcome.record), is_hidden ? hold - lease : 0s);
   }
 
   /// Most often the fault was too long by as much as the holder overran its lease. Otherwise the
@@ -164,7 +203,8 @@ class MarginSearch {
 
   const FaultScale& scale_;
   const LockType& type_;
-  Duration work_;  // the longest hold of a program without faults
+  std::string measured_lock_;  // The lease probe crashes the first holder.
+  Duration work_{};            // its longest hold without faults
   std::int64_t relied_on_;
   const std::function<Outcome(const Scenario&)>& run_;
   std::map<std::int64_t, Duration> holds_;  // the longest of each passing run, by size
@@ -212,38 +252,81 @@ bool uses_up_lease(FaultId fault) {
   return std::ranges::count(faults, fault) > 0;
 }
 
+/// A worker's slow turn may come after its short observation. An application's load does not change.
+Outcome longer_run(const Outcome& observed, const std::function<Outcome(const Scenario&)>& run) {
+  constexpr std::int64_t wanted_holds = 40;
+  constexpr std::int64_t largest_factor = 8;
+  const Record& record = observed.record;
+  if (!reports_holds(record) || !record.application.requests.empty() ||
+      !record.cluster.groups.empty() || std::ssize(record.beliefs) < 2)
+    return observed;
+  Scenario longer = observed.scenario;
+  longer.duration *=
+      std::clamp<std::int64_t>(wanted_holds / std::ssize(record.beliefs), 1, largest_factor);
+  if (longer == observed.scenario) return observed;
+  Outcome outcome = run(longer);
+  const bool is_usable = outcome.failure.empty() && outcome.gave_up.empty() && !is_exposed(outcome);
+  return is_usable ? std::move(outcome) : observed;
+}
+
+std::optional<std::int64_t> smaller(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
+  return a && b ? std::min(a, b) : a ? a : b;
+}
+
+/// The smallest margin over the locks, and over the positions in their holds.
+std::optional<std::int64_t> margin_at_each_lock(MarginSearch& search, const FaultScale& scale,
+                                                const Fault& fault, const Outcome& fault_free) {
+  const bool is_pause = scale.id == FaultId::pause;
+  std::vector<Heartbeat> positions;
+  if (uses_up_lease(scale.id)) positions = riskiest_heartbeats(fault_free, is_pause);
+  if (!is_pause)
+    std::ranges::move(beginnings_of_longest_holds(fault_free), std::back_inserter(positions));
+  std::optional<std::int64_t> safe;
+  for (const Heartbeat& one : positions) {
+    if (scale.id == FaultId::long_work && one.server.empty()) continue;
+    const Scenario scenario = with_fault_before(one, fault, fault_free);
+    const std::optional<std::int64_t> proven =
+        is_pause && one.lease == 0s ? search.time_to_last_refusal(scenario, one) : std::nullopt;
+    safe = proven ? smaller(safe, proven) : search.lowered(safe, scenario, one.silence);
+  }
+  return safe;
+}
+
+/// Other locks may be held for longer than the one that the slow work has cost its lease.
+Duration shortest_lease_without_renewal(const Record& fault_free, const LockType& type) {
+  Duration shortest = Duration::max();
+  for (const ObservedGrant* grant : guarding_grants(fault_free)) {
+    if (!type.renews && grant->hold.lease > 0s && grant->scope != LockOperation::Scope::session)
+      shortest = std::min(shortest, grant->hold.lease);
+  }
+  return shortest;
+}
+
 std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultScale& scale,
-                                              Scenario failing, const Outcome* fault_free) {
+                                              Scenario failing, const Outcome* observed,
+                                              const std::function<Outcome(const Scenario&)>& run) {
   if (has_idle_pause(failing)) return search.lowered({}, failing);
   std::optional<std::int64_t> safe;
   Duration silence{};
-  const bool is_drift = scale.id == FaultId::clock_drift;
+  const bool depends_on_lease = uses_up_lease(scale.id) || scale.id == FaultId::clock_drift ||
+                                scale.id == FaultId::long_work;
   const auto fault = std::ranges::find(failing.faults, scale.kind, &Fault::kind);
-  if (fault_free != nullptr && fault != failing.faults.end() &&
-      (uses_up_lease(scale.id) || is_drift) && !is_exposed(*fault_free)) {
-    const std::vector<Heartbeat> heartbeats = riskiest_heartbeats(*fault_free);
-    for (const Heartbeat& one : heartbeats) {
-      if (!is_drift)
-        safe = search.lowered(safe, with_fault_before(one, *fault, *fault_free), one.silence);
-    }
-    const Duration hold = longest_hold_in(fault_free->record);
-    silence = heartbeats.empty() ? hold : heartbeats.front().silence;
+  if (observed != nullptr && fault != failing.faults.end() && depends_on_lease &&
+      !is_exposed(*observed)) {
+    const Outcome fault_free = longer_run(*observed, run);
+    safe = margin_at_each_lock(search, scale, *fault, fault_free);
+    const std::vector<Heartbeat> heartbeats = riskiest_heartbeats(fault_free);
+    const Duration hold = longest_hold_in(fault_free.record);
+    if (scale.id != FaultId::long_work) silence = heartbeats.empty() ? hold : heartbeats[0].silence;
     // The finding's run ends at its failure, which comes later with a smaller fault.
-    if (!is_directed(failing) && scale.id != FaultId::pause)
+    if (!is_directed(failing) && scale.id != FaultId::pause && scale.id != FaultId::long_work)
       failing.duration += std::chrono::ceil<std::chrono::seconds>(hold);
   }
   // Jumps add up, so a run that needs several says nothing about the size of one.
   if (scale.kind == FaultKindId::clock_jump &&
       std::ranges::count(failing.faults, scale.kind, &Fault::kind) > 1)
     return safe;
-  safe = search.lowered(safe, failing, silence);
-  // The finding's point may leave more time than the start of a hold does.
-  if (safe && scale.id == FaultId::pause && failing.faults.size() == 1 &&
-      !runs_deployment(failing)) {
-    failing.faults.front().when = {.step = "granted"};
-    safe = search.lowered(safe, failing);
-  }
-  return safe;
+  return search.lowered(safe, failing, silence);
 }
 
 }  // namespace
@@ -253,13 +336,12 @@ std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& fa
                                      const std::function<Outcome(const Scenario&)>& run) {
   const LockType type = plan.type();
   const Outcome* const fault_free = plan.fault_free_run();
-  MarginSearch search(scale, type, fault_free == nullptr ? 0s : longest_hold_in(fault_free->record),
-                      relied_on, run);
+  MarginSearch search(scale, type, fault_free, relied_on, run);
   const std::vector<Scenario> runs = plan.margin_runs(scale.id);
   std::optional<Margin> margin = margin_of_model(search, scale, type, runs);
   std::optional<std::int64_t> safe;
   if (!margin) {
-    safe = type.is_program ? margin_of_program(search, scale, failing, fault_free)
+    safe = type.is_program ? margin_of_program(search, scale, failing, fault_free, run)
                            : search.lowered({}, failing);
   }
   if (safe) {
@@ -267,6 +349,10 @@ std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& fa
     const bool has_other_lease = !runs.empty() && aim::lease_of(failing) != type.lease;
     margin = {.safe = is_slowed ? search.work_at(*safe) : *safe,
               .lease = has_other_lease ? aim::lease_of(failing) : 0s};
+    if (is_slowed && fault_free != nullptr) {
+      const Duration lease = shortest_lease_without_renewal(fault_free->record, type);
+      if (lease.count() < margin->safe) margin->safe = search.rounded_down(lease - 1ms);
+    }
   }
   return search.is_conclusive() ? margin : std::nullopt;
 }

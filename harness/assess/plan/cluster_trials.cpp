@@ -41,7 +41,9 @@ ClusterTrials::ClusterTrials(const Outcome& observed, const Profile& profile,
   for (const ClusterRecipe* recipe : cluster_recipes_for(facts_)) {
     // The points of the clients have the faults of clients, if there are separate ones.
     const bool is_at_points = recipe->aim == ClusterRecipe::Aim::client && facts_.has_holds;
-    if (selection.has(*recipe) && !is_at_points) recipes_.push_back(recipe);
+    // It needs a leader before the first hold.
+    const bool lacks_leader = recipe->must_be_first && has_peers_;
+    if (selection.has(*recipe) && !is_at_points && !lacks_leader) recipes_.push_back(recipe);
   }
 }
 

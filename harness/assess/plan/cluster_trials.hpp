@@ -6,23 +6,11 @@
 
 #include "harness/assess/plan/fault_selection.hpp"
 #include "harness/assess/plan/profile.hpp"
-#include "harness/assess/trial.hpp"
+#include "harness/assess/plan/schedule.hpp"
 
 namespace lockstep::assess {
 
-/// The seed and the faults of a run. A run repeats exactly until the first episode that differs.
-struct Schedule {
-  struct Episode {
-    const ClusterRecipe* recipe = nullptr;
-    EpisodeStart start = EpisodeStart::after_recovery;
-    std::uint64_t seed = 0;  // for its targets, times and amounts
-  };
-
-  std::uint64_t seed = 0;
-  std::vector<Episode> episodes{};
-};
-
-class ClusterTrials {
+class ClusterTrials final : public ScheduleSource {
  public:
   ClusterTrials(const Outcome& observed, const Profile& profile, const FaultSelection& selection);
 
@@ -31,10 +19,10 @@ class ClusterTrials {
   std::vector<std::vector<Trial>> of_one_pass() const;
   /// The selected recipes that fit the cluster.
   const std::vector<const ClusterRecipe*>& recipes() const { return recipes_; }
-  /// An episode that can follow any other. There must be a recipe.
-  Schedule::Episode draw_episode(Random& random) const;
-  Schedule draw_schedule(Random& random) const;
-  Trial trial_of(const Schedule& schedule) const;
+  // The next two need a recipe.
+  Schedule::Episode draw_episode(Random& random) const override;
+  Schedule draw_schedule(Random& random) const override;
+  Trial trial_of(const Schedule& schedule) const override;
 
  private:
   Trial trial_of(const std::vector<const ClusterRecipe*>& recipes, std::uint64_t seed) const;

@@ -5,29 +5,27 @@
 #include <utility>
 
 #include "core/digest.hpp"
+#include "harness/assess/plan/profile.hpp"
 
 namespace lockstep::assess {
 namespace {
 
-/// The size is fixed, so that the result does not depend on the number of threads.
-constexpr int guided_runs_per_round = 8;
-/// These explore other starts of the cluster.
-constexpr int fresh_runs_per_round = 3;
 constexpr std::size_t most_episodes = 5;
 
 }  // namespace
 
-GuidedSearch::GuidedSearch(ClusterTrials trials, const Outcome& observed)
-    : trials_(std::move(trials)), random_(observed.scenario.seed, "guided search") {
+GuidedSearch::GuidedSearch(std::unique_ptr<ScheduleSource> source, const Outcome& observed)
+    : source_(std::move(source)), random_(observed.scenario.seed, "guided search") {
   add_new_behavior(observed);
 }
 
-std::vector<Trial> GuidedSearch::next_round() {
+std::vector<Trial> GuidedSearch::next_round(std::size_t size) {
   running_.clear();
   std::vector<Trial> round;
-  for (int i = 0; i < guided_runs_per_round; ++i) {
-    if (kept_.empty() || i < fresh_runs_per_round) {
-      running_.push_back(trials_.draw_schedule(random_));
+  const std::size_t fresh_runs = (3 * size + 4) / 8;  // They explore other starts.
+  for (std::size_t i = 0; i < size; ++i) {
+    if (kept_.empty() || i < fresh_runs) {
+      running_.push_back(source_->draw_schedule(random_));
     } else {
       // One new line of a log brings many new pairs, so only the magnitude of the novelty counts.
       Kept& best = *std::ranges::max_element(kept_, {}, [](const Kept& one) {
@@ -36,7 +34,7 @@ std::vector<Trial> GuidedSearch::next_round() {
       ++best.uses;
       running_.push_back(vary(best.schedule));
     }
-    round.push_back(trials_.trial_of(running_.back()));
+    round.push_back(source_->trial_of(running_.back()));
     round.back().is_probe = true;
   }
   return round;
@@ -44,6 +42,7 @@ std::vector<Trial> GuidedSearch::next_round() {
 
 void GuidedSearch::learn(const Outcome& outcome) {
   const std::size_t novelty = outcome.gave_up.empty() ? add_new_behavior(outcome) : 0;
+  if (novelty > 0) source_->learn(outcome);
   if (novelty > 0) kept_.push_back({std::move(running_.front()), novelty});
   running_.pop_front();
 }
@@ -66,8 +65,8 @@ Schedule GuidedSearch::vary(Schedule schedule) {
   Schedule::Episode& some = episodes[1 + random_.below(episodes.size() - 1)];
   switch (random_.below(episodes.size() < most_episodes ? 4 : 2)) {
     case 0: some.seed = random_.next(); break;
-    case 1: some = trials_.draw_episode(random_); break;
-    default: episodes.push_back(trials_.draw_episode(random_));
+    case 1: some = source_->draw_episode(random_); break;
+    default: episodes.push_back(source_->draw_episode(random_));
   }
   return schedule;
 }

@@ -1,23 +1,27 @@
 #pragma once
-// The search of a cluster after the first pass. It keeps the schedules that reach new points or new
-// log patterns, and varies them, as Mallory does (Meng et al., CCS 2023).
+// The search behind the plan. It keeps the schedules that reach new points or new log patterns, and
+// varies them, as Mallory does (Meng et al., CCS 2023).
 
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <set>
 #include <vector>
 
-#include "harness/assess/plan/cluster_trials.hpp"
+#include "harness/assess/plan/schedule.hpp"
 
 namespace lockstep::assess {
 
 class GuidedSearch {
  public:
-  /// `trials` must have a recipe. What `observed` reached is not new.
-  GuidedSearch(ClusterTrials trials, const Outcome& observed);
+  /// The size of a round must not depend on the number of threads, because the result would.
+  static constexpr std::size_t usual_round = 8;
+
+  /// What `observed` reached is not new.
+  GuidedSearch(std::unique_ptr<ScheduleSource> source, const Outcome& observed);
 
   /// All of its trials are probes.
-  std::vector<Trial> next_round();
+  std::vector<Trial> next_round(std::size_t size = usual_round);
   /// Must be called for each trial of the round, in order.
   void learn(const Outcome& outcome);
 
@@ -31,7 +35,7 @@ class GuidedSearch {
   std::size_t add_new_behavior(const Outcome& outcome);
   Schedule vary(Schedule schedule);
 
-  ClusterTrials trials_;
+  std::unique_ptr<ScheduleSource> source_;
   Random random_;
   std::deque<Schedule> running_;
   std::vector<Kept> kept_;

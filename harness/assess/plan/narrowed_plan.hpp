@@ -40,6 +40,7 @@ class NarrowedPlan final : public Plan {
   std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run,
                                bool is_conclusive) const override;
   void learn(const Trial& probe, const Outcome& outcome) override { whole_->learn(probe, outcome); }
+  bool has_search_left() const override { return whole_->has_search_left(); }
   bool is_complete() const override { return whole_->is_complete(); }
   bool has_used(Duration budget) const override { return whole_->has_used(budget); }
   std::vector<Scenario> margin_runs(FaultId fault) const override {

@@ -40,6 +40,8 @@ class Plan {
 
   /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.
   virtual bool is_complete() const = 0;
+  /// Whether a complete plan still has its fixed share of the guided search to come.
+  virtual bool has_search_left() const { return false; }
 
   /// Whether a model's rounds so far use up this budget. The selection of faults has no part in it,
   /// so a narrower test makes no run that the whole test lacks.

@@ -202,7 +202,12 @@ PointFaults long_work(const Point& point, const Profile& profile, const Scenario
   PointFault slow = on_self("delay", 10ms, "one-way");
   slow.fault.targets = {point.server, "self"};
   slow.fault.amount = (profile.type.lease * 12 / 5).count();
-  return {slow};
+  if (point.visits_per_hold < 2) return {slow};
+  // One request may serve several parts of a hold, of which only some are covered by renewals.
+  PointFaults faults(2, slow);
+  faults.front().position = 1;
+  faults.back().position = point.visits_per_hold;
+  return faults;
 }
 
 PointFaults partitions(const Point& point, const Profile& profile, const Scenario&) {

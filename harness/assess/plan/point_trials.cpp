@@ -17,9 +17,16 @@ constexpr std::size_t attempts_per_run = 16;
 constexpr std::size_t most_new_points_per_run = 4;
 constexpr Duration longest_wait_for_lease = 65s;
 
-Attempt attempt_at(const Point& point, PointFault fault, Condition condition) {
+Attempt attempt_at(const Point& point, PointFault fault, Condition condition,
+                   const Profile& profile) {
   fault.fault.when = {.step = point.name};
-  return {.main = std::move(fault), .condition = condition, .rivalry = point.rivalry};
+  Attempt attempt{.main = std::move(fault), .condition = condition, .rivalry = point.rivalry};
+  const Fault& main = attempt.main.fault;
+  const Duration length = main.kind == FaultKindId::delay ? Duration(main.amount) : main.lasts;
+  const bool holds_client_up = fault_type(condition.id).stress == Stress::delay;
+  if (point.rivalry.is_about_reported_hold && holds_client_up && length > profile.type.lease)
+    attempt.rivalry.lease = profile.type.lease;
+  return attempt;
 }
 
 bool takes_too_long(const PointFault& one, const Profile& profile) {
@@ -32,7 +39,8 @@ bool takes_too_long(const PointFault& one, const Profile& profile) {
 /// Makes the fault, or the time after it, last until a rival has come by.
 void prolong(Attempt& attempt, Pacing& pacing) {
   const Duration time =
-      std::chrono::ceil<std::chrono::milliseconds>(attempt.rivalry.period * 5 / 4 + 200ms);
+      std::chrono::ceil<std::chrono::milliseconds>(attempt.rivalry.period * 5 / 4 + 200ms) +
+      attempt.rivalry.lease;
   PointFault& main = attempt.main;
   attempt.was_prolonged = true;
   if (main.holds_client > 0s) {
@@ -85,15 +93,19 @@ struct Attempts {
 };
 
 void add_exact(const Point& point, const std::vector<PointFault>& faults, const PointRule& rule,
-               std::size_t clients, std::vector<Attempt>& exact) {
+               const Profile& profile, std::size_t clients, std::vector<Attempt>& exact) {
   const bool is_pause = rule.condition.covers(conditions::short_pause);
   // The last visit is where a quota or a stock runs out, unless each replica came by just once.
   const bool tries_last = is_pause && point.changes && point.visits > clients;
   for (const PointFault& fault : faults) {
     if (is_pause && &fault != &faults.front() && !fault.ends_at_grant) continue;
-    exact.push_back(attempt_at(point, fault, rule.condition));
+    exact.push_back(attempt_at(point, fault, rule.condition, profile));
     exact.back().placement = Placement::exact;
     exact.back().not_before = point.last;
+    // A leader holds only once, and its lock is untested unless a rival meets these faults.
+    exact.back().is_required = point.kind == PointVisit::Kind::hold && &fault == &faults.front() &&
+                               (rule.condition.covers(conditions::long_pause) ||
+                                rule.condition.id == FaultId::client_crash);
     if (!tries_last || &fault != &faults.front()) continue;
     exact.push_back(exact.back());
     exact.back().main.fault.when.occurrence = point.visits;
@@ -126,11 +138,11 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
       continue;
     }
     if (!point.recurs) {
-      add_exact(point, faults, rule, clients, attempts.exact);
+      add_exact(point, faults, rule, profile, clients, attempts.exact);
       continue;
     }
     for (const PointFault& fault : faults) {
-      attempts.anywhere.push_back(attempt_at(point, fault, rule.condition));
+      attempts.anywhere.push_back(attempt_at(point, fault, rule.condition, profile));
       // The others are variants of the first. Some statements cannot be made to fail.
       attempts.anywhere.back().is_required =
           &fault == &faults.front() &&
@@ -146,7 +158,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
       ++attempts.skipped;
       continue;
     }
-    Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition));
+    Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition, profile));
     last.placement = Placement::last;
     last.not_before = point.last;
     if (last.main.fault.kind == FaultKindId::crash) last.main.fault.lasts = 1ms;
@@ -250,6 +262,24 @@ std::vector<Trial> packed_by_way(std::vector<Attempt> attempts, Trial shared) {
 
 }  // namespace
 
+Trial trial_without_attempts(const Observation& seen, const Profile& profile,
+                             const PointRule& rule) {
+  const bool is_cluster = !server_groups_of(seen.scenario).empty();
+  const bool loses_state =
+      profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
+  Trial empty{.scenario = seen.scenario,
+              .conditions = {loses_state ? conditions::lost_state.assumed_away() : rule.condition},
+              .pacing = pacing_of(seen, profile, rule),
+              .seeks_new_points = rule.reveals_points && !is_cluster};
+  // Only an invariant can depend on how long the programs run.
+  if (profile.has_holds && !profile.has_invariants && !is_cluster) {
+    const Duration needed = profile.first_hold.time_since_epoch() + 2 * profile.work + 1s;
+    empty.scenario.duration = std::min<Duration>(empty.scenario.duration,
+                                                 std::chrono::ceil<std::chrono::seconds>(needed));
+  }
+  return empty;
+}
+
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
                                              bool has_recurring_points,
                                              const FaultSelection& selection,
@@ -258,19 +288,7 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
   std::vector<std::vector<Trial>> lists;
   for (const PointRule& rule : point_rules()) {
     if (!is_planned(rule, is_cluster, selection)) continue;
-    const bool loses_state =
-        profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
-    Trial empty{
-        .scenario = seen.scenario,
-        .conditions = {loses_state ? conditions::lost_state.assumed_away() : rule.condition},
-        .pacing = pacing_of(seen, profile, rule),
-        .seeks_new_points = rule.reveals_points && !is_cluster};
-    // Only an invariant can depend on how long the programs run.
-    if (profile.has_holds && !profile.has_invariants && !is_cluster) {
-      const Duration needed = profile.first_hold.time_since_epoch() + 2 * profile.work + 1s;
-      empty.scenario.duration = std::min<Duration>(empty.scenario.duration,
-                                                   std::chrono::ceil<std::chrono::seconds>(needed));
-    }
+    const Trial empty = trial_without_attempts(seen, profile, rule);
     PointRule used = rule;
     used.condition = empty.conditions.front();
     Attempts attempts = attempts_for(used, seen, profile, has_recurring_points);
@@ -285,6 +303,7 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
 
 std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive) {
   std::vector<Trial> retries;
+  if (trial.is_optional) return retries;
   if (!is_conclusive) {
     // Only the occurrence of an exact attempt depends on the seed.
     const bool needs_seed = std::ranges::any_of(trial.attempts, [](const Attempt& attempt) {
@@ -358,7 +377,7 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
       // The pause that ends at a grant is the last of its rule.
       Attempt& attempt = attempts.emplace_back(
           attempt_at(point, profile.has_holds && !fails_renewal ? choices.back() : choices.front(),
-                     rule.condition));
+                     rule.condition, profile));
       if (earlier != nullptr) {
         attempt.setup = earlier->main;
         attempt.not_before = earlier->not_before;

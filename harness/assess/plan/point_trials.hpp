@@ -17,6 +17,9 @@ struct Observation {
   std::vector<Point> points;
 };
 
+/// The run to which a rule's attempts are added.
+Trial trial_without_attempts(const Observation& seen, const Profile& profile, const PointRule& rule);
+
 /// One list of trials for each rule that applies. It adds the attempts that a limit removes to
 /// `skipped`.
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,

@@ -9,6 +9,7 @@
 #include "core/row_stores.hpp"
 #include "harness/assess/plan/rivals.hpp"
 #include "harness/assess/plan/symmetry.hpp"
+#include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
 #include "harness/run.hpp"
@@ -208,7 +209,29 @@ void learn_servers(const Outcome& outcome, Profile& profile) {
       add(profile.stores, connection.server);
     if (is_sql(connection.protocol)) add(profile.type.durable_servers, connection.server);
   }
+  if (outcome.record.cluster.uses_datagrams && outcome.record.cluster.groups.empty())
+    profile.peers = names.clients;
   for (auto* list : {&profile.peers, &profile.servers, &profile.stores}) std::ranges::sort(*list);
+}
+
+void count_visits_per_hold(const Record& record, const std::vector<Hold>& holds,
+                           std::vector<Point>& points) {
+  if (!reports_holds(record)) return;
+  const std::vector<PointVisit>& visits = record.events->visits;
+  std::map<std::string_view, std::vector<std::uint32_t>> counts;  // for each hold with a visit
+  for (const Hold& hold : holds) {
+    std::map<std::string_view, std::uint32_t> own;
+    for (auto visit = std::ranges::lower_bound(visits, hold.from, {}, &PointVisit::at);
+         visit != visits.end() && visit->at < hold.to; ++visit) {
+      if (visit->client == hold.client) ++own[visit->point];
+    }
+    for (const auto& [point, count] : own) counts[point].push_back(count);
+  }
+  for (Point& point : points) {
+    std::vector<std::uint32_t>& own = counts[point.name];
+    std::ranges::sort(own);
+    if (own.size() > 1) point.visits_per_hold = own[(own.size() - 1) / 2];
+  }
 }
 
 }  // namespace
@@ -258,6 +281,7 @@ std::vector<Point> points_of(const Record& record) {
   });
   for (Point& point : points)
     point.follows_effect |= !has_sequences && point.recurs && point.takes_effect;
+  count_visits_per_hold(record, holds, points);
   find_rivals(record, points);
   find_mirrored_points(record, points);
   find_ends_of_broadcasts(record, points);
@@ -342,6 +366,16 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
   const Duration wait = next->from - first->from;
   if (wait < std::max(shortest_measured_lease, retry_interval * 5 / 4)) return {};
   return std::chrono::floor<std::chrono::milliseconds>(wait);
+}
+
+Duration error_of_measured_lease(const Record& probe, Duration lease) {
+  const auto first = std::ranges::find(probe.beliefs, BeliefEnd::crashed, &Belief::end);
+  const auto next = std::find_if(first, probe.beliefs.end(), [&](const Belief& one) {
+    return one.lock == first->lock && one.from >= first->from + lease;
+  });
+  if (next == probe.beliefs.end()) return 0s;
+  const std::optional<WorldTime> refusal = last_refusal_before(*next, probe);
+  return refusal && *refusal > first->from ? next->from - *refusal : 0s;
 }
 
 }  // namespace lockstep::assess

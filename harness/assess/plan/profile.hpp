@@ -38,6 +38,7 @@ struct Point {
   bool is_tested_elsewhere = false;  // in the runs of another group of loads
   /// Only for the point after the largest minority of a broadcast: the point of its last request.
   std::string end_of_broadcast{};
+  std::uint32_t visits_per_hold = 0;  // that several reported holds have reached
 };
 
 /// In the order of their first visits.
@@ -78,5 +79,7 @@ bool did_work(const Outcome& outcome);
 /// The lease of the first hold in a run whose first holder crashed: the time until the next hold.
 /// Returns nothing if the lock was freed with the process, or never.
 std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval);
+/// That lease ended at some time between the last refusal and the next hold.
+Duration error_of_measured_lease(const Record& probe, Duration lease);
 
 }  // namespace lockstep::assess

@@ -1,5 +1,5 @@
-// The plan for real programs: observe, measure the lease if no request shows it, and try every
-// point. Later passes repeat that with other seeds, but a cluster gets a guided search instead.
+// The plan for real programs: observe, measure the lease if no request shows it, try every point,
+// and search behind that. Later passes repeat it with other seeds, but a cluster goes on searching.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,11 +10,16 @@
 #include "core/cut.hpp"
 #include "core/holders.hpp"
 #include "core/program_settings.hpp"
+#include "core/rival_settings.hpp"
 #include "core/without_ids.hpp"
+#include "harness/assess/plan/cluster_trials.hpp"
+#include "harness/assess/plan/fault_pairs.hpp"
 #include "harness/assess/plan/group_trials.hpp"
 #include "harness/assess/plan/guided_search.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
+#include "harness/assess/plan/role_trials.hpp"
+#include "harness/assess/plan/turns.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
@@ -30,6 +35,11 @@ constexpr std::int64_t most_clients_of_semaphore = 18;
 /// A cluster may fail to start with only some offsets between its servers.
 constexpr int most_starts_of_cluster = 3;
 constexpr std::uint64_t seeds_per_pass = 100;
+/// The guided search has two rounds, each with one run for this many of the plan.
+constexpr std::size_t planned_runs_per_guided_run = 16;
+constexpr int guided_rounds = 2;
+/// A lease is measured by the first rival that gets the lock, so they must come often.
+constexpr Duration rival_interval_of_lease_probe = 200ms;
 
 /// A lock that knows its holder by host name lets a crashed holder in again as soon as it restarts.
 /// That says nothing about the lease.
@@ -56,14 +66,6 @@ Duration tolerated_delay_of(const Profile& profile) {
                          : profile.work < lease / 2                 ? lease / 5
                                                                     : lease / 20;
   return std::chrono::floor<std::chrono::milliseconds>(std::min(delay, spare));
-}
-
-/// Without a `wants` line, an acquire takes no time.
-bool can_find_leaks(const Record& record) {
-  return record.were_permits_counted && std::ranges::any_of(record.history, [&](const Op& op) {
-           return op.f == "acquire" && op.type == OpType::invoke &&
-                  std::ranges::count(record.beliefs, op.time, &Belief::from) == 0;
-         });
 }
 
 /// A plugin sends no bytes, so the steps of its protocol stand for its points.
@@ -111,14 +113,12 @@ class ProgramPlan final : public Plan {
     type.lease = has_lease ? base.lock_settings.duration(backend_.lease) : usual_lease;
     type.has_simulated_service = type.is_program && harmless_to(base, "redis-error").empty();
     is_cluster_ = !server_groups_of(base).empty();
+    given_type_ = type;
   }
 
   std::vector<Trial> next_round() override {
-    if (guided_) {
-      stage_ = Stage::guided;
-      return guided_->next_round();
-    }
-    if (stage_ == Stage::faults || (stage_ == Stage::observation && !observed_)) {
+    if (guided_ && (has_search_left() || is_cluster_)) return guided_round();
+    if (stage_ >= Stage::faults || (stage_ == Stage::observation && !observed_)) {
       const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster
                                               : has_spun_ ? 2
                                                           : 1);
@@ -126,7 +126,10 @@ class ProgramPlan final : public Plan {
       stage_ = Stage::observation;
       return observations();
     }
-    if (stage_ == Stage::observation && adds_clients()) return observations();
+    if (stage_ == Stage::observation) {
+      const bool has_more_clients = adds_clients();
+      if (adds_rivals() || has_more_clients) return observations();
+    }
     if (stage_ == Stage::observation && !is_cluster_ && !is_given(active_loads_setting) &&
         may_group_loads(*observed_, selection_)) {
       stage_ = Stage::serial_run;
@@ -155,6 +158,7 @@ class ProgramPlan final : public Plan {
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
     if (!observed_) observed_ = std::make_shared<Outcome>(outcome);
     if (!first_observed_) first_observed_ = observed_;
+    if (observations_.size() == 1) crowded_ = std::make_shared<Outcome>(outcome);
     if (outcome.record.events) learn_from_events(*outcome.record.events);
     if (profile_.type.tolerated_delay == 0s) {
       profile_ = profile_of(outcome, profile_.type);
@@ -192,6 +196,7 @@ class ProgramPlan final : public Plan {
   }
 
   bool is_complete() const override { return is_complete_; }
+  bool has_search_left() const override { return guided_rounds_left_ > 0; }
   const Outcome* fault_free_run() const override { return first_observed_.get(); }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
@@ -202,7 +207,9 @@ class ProgramPlan final : public Plan {
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{unreached_code};
     if (!is_complete_ && selection_.is_all) names.insert(names.begin(), "all faults");
-    if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
+    const bool holder_leads =
+        profile_.reports_holds && !cluster_facts_of(options_.base).has_separate_clients();
+    if (is_cluster_ && observed_ && observed_->record.leaders.empty() && !holder_leads) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");
     }
     if (observed_ && !profile_.has_invariants && !profile_.uses_resource) {
@@ -212,10 +219,10 @@ class ProgramPlan final : public Plan {
     }
     if (observed_ && !is_cluster_ && observed_->scenario.clients == 1)
       names.emplace_back("several replicas");
-    if (observed_ && declared_permits(observed_->record) > 0 && !can_find_leaks(observed_->record))
-      names.emplace_back(
-          "leaked permits (that needs `wants` lines, a looping client for each permit, and no "
-          "invariant)");
+    if (observed_ && declared_permits(observed_->record) > 0 && profile_.has_invariants)
+      names.emplace_back("leaked permits (counting them would break the invariants)");
+    if (observed_ && has_turns(observed_->scenario.lock_settings, turns::once))
+      names.emplace_back("a stuck lock (the job runs only once)");
     if (!groups_.empty()) {
       std::vector<std::string> loads;
       std::ranges::transform(groups_, std::back_inserter(loads), &LoadGroup::loads);
@@ -246,13 +253,15 @@ class ProgramPlan final : public Plan {
   /// Requests that collide take branches that others do not, so the second run is watched too.
   std::vector<Trial> observations() {
     observed_.reset();
+    crowded_.reset();
     observations_.clear();
     groups_.clear();
     known_.clear();
     Trial usual{.scenario = options_.base,
                 .conditions = {conditions::contention},
                 .is_probe = true,
-                .ends_when_seen = !is_given("duration")};
+                .ends_when_seen = !is_given("duration"),
+                .awaits_turns = lacks_turns_};
     usual.scenario.seed += seeds_per_pass * static_cast<std::uint64_t>(starts_++);
     if (is_cluster_) return {usual};
     Trial crowded = usual;
@@ -274,6 +283,57 @@ class ProgramPlan final : public Plan {
     recurring_.clear();
     first_observed_.reset();
     return true;
+  }
+
+  /// Returns true if the programs must be observed again, because they had too few turns.
+  bool adds_rivals() {
+    if (std::exchange(has_decided_on_rivals_, true) || !may_supply_rivals(*observed_)) return false;
+    lacks_turns_ = lacks_turns(*observed_);
+    // The clients of a cluster may need long to recover, which only its own checks allow for.
+    supplies_rivals_ = (lacks_turns_ || !is_cluster_) && !is_given(rival_interval_setting);
+    add_rivals(options_.base);
+    if (!lacks_turns_) return false;
+    profile_ = {.type = given_type_};
+    recurring_.clear();
+    first_observed_.reset();
+    return true;
+  }
+
+  void add_rivals(Scenario& scenario) const {
+    if (supplies_rivals_)
+      scenario.lock_settings.put(rival_interval_setting, rival_interval_for(profile_.type));
+  }
+
+  std::vector<Trial> guided_round() {
+    stage_ = Stage::guided;
+    if (!has_search_left()) return guided_->next_round();
+    --guided_rounds_left_;
+    std::vector<Trial> round = guided_->next_round(guided_round_size_);
+    for (Trial& trial : round) trial.is_optional = true;
+    return round;
+  }
+
+  void prepare_search(const ClusterTrials& of_cluster, std::size_t planned_runs) {
+    std::unique_ptr<ScheduleSource> source;
+    if (!of_cluster.recipes().empty()) {
+      source = std::make_unique<ClusterTrials>(of_cluster);
+    } else if (auto pairs = std::make_unique<FaultPairs>(observations_.front(), profile_);
+               profile_.type.is_program && !is_cluster_ && !pairs->is_empty()) {
+      source = std::move(pairs);
+    }
+    guided_ = source ? std::make_unique<GuidedSearch>(std::move(source), *observed_) : nullptr;
+    guided_rounds_left_ = guided_ && selection_.is_all ? guided_rounds : 0;
+    guided_round_size_ = std::max<std::size_t>(planned_runs / planned_runs_per_guided_run, 2);
+  }
+
+  std::vector<Trial> role_trials() const {
+    std::vector<Trial> trials = trials_of_voters(*observed_, profile_);
+    std::ranges::move(trials_of_waiter(Victim::first_waiter, *observed_, profile_),
+                      std::back_inserter(trials));
+    std::ranges::move(
+        trials_of_waiter(Victim::middle_waiter, crowded_ ? *crowded_ : *observed_, profile_),
+        std::back_inserter(trials));
+    return trials;
   }
 
   /// If a group's run does not pass, its points get their faults in runs with all loads.
@@ -349,6 +409,12 @@ class ProgramPlan final : public Plan {
         (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) +
         1s);
     if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
+    add_rivals(probe.scenario);
+    add_learned_turns(probe.scenario, *observed_);
+    if (!supplies_rivals_ || !lacks_turns_) return probe;
+    // With so many starts, a failure would be slow to shrink. The crash trials find it too.
+    probe.scenario.lock_settings.put(rival_interval_setting, rival_interval_of_lease_probe);
+    probe.is_silent = true;
     return probe;
   }
 
@@ -361,6 +427,7 @@ class ProgramPlan final : public Plan {
     const std::optional<Duration> lease = measured_lease(outcome, profile_.retry_interval);
     if (!lease) return;
     type.lease = *lease;
+    type.lease_error = error_of_measured_lease(outcome.record, *lease);
     type.lease_is_known = true;
     type.lifetime = GrantLifetime::session;
     type.renews |= profile_.work > *lease;
@@ -396,23 +463,25 @@ class ProgramPlan final : public Plan {
     if (profile_.type.lease_is_known && (lease <= longest_tested_lease || is_given(backend_.lease)))
       aim::put_if_there(scenario.lock_settings, backend_.lease, lease);
     name_plain_keys(scenario);
+    add_rivals(scenario);
+    add_learned_turns(scenario, *observed_);
   }
 
   std::vector<Trial> faults() {
     add_learned_settings(observed_->scenario);
+    if (crowded_) add_learned_settings(crowded_->scenario);
     for (Observation& seen : observations_) add_learned_settings(seen.scenario);
     for (LoadGroup& group : groups_) add_learned_settings(group.seen.scenario);
     std::uint64_t skipped = 0;
     const ClusterTrials of_cluster(*observed_, profile_, selection_);
     std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
-    if (is_cluster_ && !of_cluster.recipes().empty())
-      guided_ = std::make_unique<GuidedSearch>(of_cluster, *observed_);
     const auto trials_of = [&](const Observation& seen) {
       return point_trials(seen, profile_, !recurring_.empty(), selection_, skipped);
     };
     std::ranges::move(trials_of_groups(observations_.front(), groups_, trials_of),
                       std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
+    lists.push_back(role_trials());
     std::vector<Trial> trials = other_timings();
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
@@ -424,9 +493,10 @@ class ProgramPlan final : public Plan {
                         std::back_inserter(trials));
     }
     const auto first = std::ranges::find_if(trials, [this](const Trial& one) {
-      return !one.is_probe && selection_.has(one.conditions.front());
+      return !one.is_probe && !one.is_optional && selection_.has(one.conditions.front());
     });
     if (first != trials.end()) first->skipped_attempts = skipped;
+    prepare_search(of_cluster, trials.size());
     planned_ += trials.size() + observations_.size();
     return trials;
   }
@@ -437,7 +507,14 @@ class ProgramPlan final : public Plan {
   Profile profile_;
   std::shared_ptr<Outcome> observed_;              // the first usable run of this pass
   std::shared_ptr<const Outcome> first_observed_;  // of all passes
+  std::shared_ptr<Outcome> crowded_;               // the second one of this pass
+  LockType given_type_;
   std::unique_ptr<GuidedSearch> guided_;
+  std::size_t guided_round_size_ = 0;
+  int guided_rounds_left_ = 0;
+  bool has_decided_on_rivals_ = false;
+  bool supplies_rivals_ = false;
+  bool lacks_turns_ = false;  // without them
   std::vector<Observation> observations_;
   std::vector<LoadGroup> groups_;
   std::set<std::string> known_;

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "core/lock_use.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
-#include "harness/assess/status/preconditions.hpp"
 
 namespace lockstep::assess {
 namespace {

@@ -8,7 +8,7 @@
 #include "core/violation.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
-#include "harness/assess/status/holder_conduct.hpp"
+#include "harness/assess/status/stalls.hpp"
 #include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
@@ -89,7 +89,15 @@ class Classifier {
       if (verdict != nullptr && is_forbidden_damage(*verdict))
         return bug_named("data-damage", property);
     }
+    if (violated("needless-loss") != nullptr) return bug_named("lost-lock", "needless-loss");
     return std::nullopt;
+  }
+
+  std::optional<Misconduct> misconduct() const {
+    const Verdict* const overlap = type_.is_program ? violated("belief-exclusion") : nullptr;
+    if (overlap == nullptr || excuse_for(*overlap).allowance == Allowance::nothing)
+      return std::nullopt;
+    return find_misconduct(record_, type_);
   }
 
   /// A failure that is no bug.
@@ -124,7 +132,7 @@ class Classifier {
   /// A program declares no guarantees, but whoever prints a fencing token means it to increase.
   const Verdict* violated(const BugRule& rule) const {
     const Verdict* const verdict = violated(rule.property);
-    if (verdict == nullptr) return nullptr;
+    if (verdict == nullptr || may_be_finished_work(outcome_, *verdict)) return nullptr;
     if (rule.needs_service_log && type_.is_program && record_.cluster.groups.empty())
       return nullptr;
     if (verdict->breach.kind == BreachKind::foreign_renewal &&
@@ -396,6 +404,11 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
     limit->kind = FindingKind::note;
   }
   return limit;
+}
+
+std::optional<Misconduct> misconduct_behind(const Outcome& outcome, const Trial& trial,
+                                            const LockType& type) {
+  return Classifier(outcome, trial, type).misconduct();
 }
 
 bool shows_more_damage(const Symptom& a, const Symptom& b) {

@@ -7,6 +7,7 @@
 
 #include "core/finding.hpp"
 #include "core/outcome.hpp"
+#include "harness/assess/status/holder_conduct.hpp"
 #include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {
@@ -25,6 +26,10 @@ struct Symptom {
 
 /// Returns the most serious symptom of a run of this trial, or of a shrunk version of it.
 std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, const LockType& type);
+
+/// What makes two holders a bug, if the run's faults would otherwise excuse them.
+std::optional<Misconduct> misconduct_behind(const Outcome& outcome, const Trial& trial,
+                                            const LockType& type);
 
 /// Whether `a` is a better example of a finding than `b`, because it shows worse damage.
 bool shows_more_damage(const Symptom& a, const Symptom& b);

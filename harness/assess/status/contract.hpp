@@ -27,6 +27,7 @@ struct LockType {
 
   /// The catalog has a lock without this one's defect, so trusting a client's clock is avoidable.
   bool has_corrected_lock = false;
+  Duration lease_error{};  // A lease that was measured may be shorter by this much.
 };
 
 Allowance allowance_of(const Condition& condition, GrantLifetime lifetime);

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checker/check_result.hpp"
 #include "checker/properties/ledger.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
+#include "core/waits.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
 namespace lockstep::assess {
@@ -83,6 +85,21 @@ Duration longest_hold_in(const Record& record) {
     if (hold.end != BeliefEnd::run_ended) longest = std::max(longest, hold.to - hold.from);
   }
   return longest;
+}
+
+std::optional<WorldTime> last_refusal_before(const Belief& hold, const Record& record) {
+  constexpr Duration longest_attempt = 20ms;
+  if (!record.events || !reports_holds(record)) return std::nullopt;
+  const Waits waits(*record.events, learn_lock_uses(record, *record.events));
+  const WorldTime before = hold.from - longest_attempt;
+  if (waits.is_blocked(record.processes.at(static_cast<std::size_t>(hold.process)), before))
+    return before;
+  std::optional<WorldTime> last;
+  for (const std::string& client : std::set(record.processes.begin(), record.processes.end())) {
+    const std::vector<const Event*> attempts = waits.attempts(client, hold.lock, {}, before);
+    if (!attempts.empty()) last = std::max(last.value_or(WorldTime{}), attempts.back()->sent);
+  }
+  return last;
 }
 
 std::optional<Duration> time_blocked_by_crash(const Record& record) {

@@ -9,6 +9,7 @@
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/assess/status/stale_holders.hpp"
+#include "harness/assess/status/stalls.hpp"
 #include "harness/injection/cluster_faults.hpp"
 #include "harness/isolation/divergence.hpp"
 
@@ -83,6 +84,10 @@ bool has_overlapping_faults(const Record& record) {
 
 void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) {
   const Outcome& outcome = run.outcome;
+  if (trial.is_optional && !trial.attempts.empty()) {
+    if (std::ranges::count(run.could_fail, true) > 0) result.tested = trial.conditions;
+    return;
+  }
   for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
     if (!run.was_made[i]) continue;
     const Attempt& attempt = trial.attempts[i];
@@ -145,6 +150,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   // An application competes for its data, whichever locks it takes.
   result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
                                                         : has_competition_for_data(outcome.record);
+  result.is_contended = result.is_contended || had_rival_attempt(outcome.record);
   result.reached_limit = has_reached_limit(outcome.record);
   result.has_timely_loss_notice = type.is_program && has_timely_loss_notice(outcome.record);
   const bool has_tested_lease = type.is_program || outcome.record.grant_timeout == type.lease;
@@ -158,11 +164,13 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
                          !cluster_facts_of(outcome.scenario).has_separate_clients();
   const bool has_failed = result.symptom && result.symptom->kind != FindingKind::note;
   if (!has_failed) result.obstacle = obstacle_of(outcome, type);
+  if (!has_failed && type.is_program && !trial.is_silent) result.stall = stall_in(outcome);
   result.is_conclusive = has_failed || (result.obstacle.empty() && tested_safety(outcome.verdicts));
   if (result.is_conclusive) add_coverage(run, trial, result);
   if (trial.is_optional) {
     result.obstacle.clear();
-    result.waived = trial.conditions;
+    // The plan has other trials for the conditions of optional attempts and of the guided search.
+    if (trial.attempts.empty() && trial.scenario.faults.empty()) result.waived = trial.conditions;
   }
   const auto error = std::ranges::find_if(
       outcome.program_errors, [](const ProgramError& one) { return !one.server || !one.fatal; });
@@ -173,6 +181,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
 
 void Findings::plan(const Trial& trial) {
   if (trial.is_retry || trial.is_silent || trial.saved) return;
+  if (trial.is_optional && (!trial.attempts.empty() || !trial.scenario.faults.empty())) return;
   skipped_attempts += trial.skipped_attempts;
   for (const Attempt& attempt : trial.attempts) {
     ++points[attempt.main.fault.when.step].planned;
@@ -192,6 +201,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
   keep_first(unmet, result.unmet);
+  keep_first(stall, result.stall);
   evidence.add(result.evidence);
   if (trial.is_silent) return;
   blocked = std::max(blocked, result.blocked);
@@ -241,6 +251,8 @@ void Findings::add_finding(const Trial& trial, const TrialResult& result) {
   if (known == list.end()) known = list.insert(known, {symptom, trial, result.run});
   if (is_better_example(trial, symptom, *known)) *known = {symptom, trial, result.run, known->runs};
   ++known->runs;
+  has_bug_without_fault |= symptom.kind == FindingKind::bug && result.run && !trial.saved &&
+                           result.run->outcome.record.faults.empty();
   known->rejected_a_write |= result.rejected_a_write;
 }
 
@@ -254,6 +266,33 @@ void Findings::correct_blame(const Finding& finding, const Symptom& shrunk) {
     failed_runs.erase(failure.first);
     return true;
   });
+}
+
+void Findings::blame_needed_faults(const Finding& bug, const Outcome& shrunk, const LockType& type) {
+  const bool needs_no_fault = shrunk.record.faults.empty();
+  const auto is_without_fault = [this](const std::string& summary) {
+    const auto condition = std::ranges::find(planned, summary, &Condition::summary);
+    return condition != planned.end() && condition->id == FaultId::contention;
+  };
+  std::erase_if(failures, [&](const auto& failure) {
+    const auto& [summary, symptom] = failure;
+    const bool is_innocent = needs_no_fault && symptom == bug.symptom && !bug.trial.saved;
+    if (is_without_fault(summary) || (symptom.kind != FindingKind::risk && !is_innocent))
+      return false;
+    std::erase_if(tested, [&](const Condition& one) { return one.summary == failure.first; });
+    failed_runs.erase(summary);
+    return true;
+  });
+  const auto blame = [&](const Condition& condition) {
+    add_once(planned, condition);
+    add_once(tested, condition);
+    failures.try_emplace(std::string(condition.summary), bug.symptom);
+  };
+  const bool has_row = std::ranges::any_of(
+      failures, [&](const auto& failure) { return failure.second == bug.symptom; });
+  if (needs_no_fault && !has_row) blame(conditions::contention);
+  if (!bug.trial.conditions.front().covers(conditions::fault_pairs)) return;
+  for (const FaultSpan& fault : shrunk.record.faults) blame(condition_of(shrunk, fault, type));
 }
 
 bool Findings::has_bug() const {

@@ -36,6 +36,7 @@ struct TrialResult {
   std::optional<Duration> blocked{};  // after the crash of a holder
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
+  std::string stall{};  // see harness/assess/status/stalls.hpp
 };
 
 /// The result has no `run`.
@@ -79,6 +80,9 @@ struct Findings {
   std::string divergence;
   std::string excused_error;
   std::string unmet;
+  std::string stall;
+  /// Of real programs. It would fail every later trial, so the search ends.
+  bool has_bug_without_fault = false;
 
   /// Call it for each trial, whether it is run or not.
   void plan(const Trial& trial);
@@ -86,6 +90,9 @@ struct Findings {
   /// Shrinking may show that a run failed only by the pause that waits for a rival. Such runs
   /// neither blame the server's fault nor test it.
   void correct_blame(const Finding& finding, const Symptom& shrunk);
+  /// Call it for each bug of real programs. Only the faults of its shrunk run are to blame for it
+  /// for certain, and it may be behind any risk.
+  void blame_needed_faults(const Finding& bug, const Outcome& shrunk, const LockType& type);
   bool has_bug() const;
   /// One server's abort or storm says nothing about the safety of its cluster.
   bool has_bug_beyond_one_server() const;

@@ -77,7 +77,8 @@ class EvidenceRules {
                                              &Rules::precondition};
     static constexpr Rule of_plan[] = {
         &Rules::divergence,  &Rules::no_result,       &Rules::early_end, &Rules::precondition,
-        &Rules::competition, &Rules::requested_fault, &Rules::no_points, &Rules::missing_trial};
+        &Rules::competition, &Rules::requested_fault, &Rules::no_points, &Rules::stall,
+ &Rules::missing_trial};
     return scope_.has_only_saved_runs && !findings_.was_stopped ? first_of(of_saved_runs)
                                                                 : first_of(of_plan);
   }
@@ -171,6 +172,13 @@ class EvidenceRules {
     if (!is_complete_ || !needs_points || !findings_.points.empty()) return std::nullopt;
     return Gap{GapKind::no_points, "no fault was tried at any point of the programs",
                "Let them send requests to a service, or print `holds` lines, or add --duration."};
+  }
+
+  Missing stall() const {
+    if (findings_.stall.empty()) return std::nullopt;
+    return Gap{GapKind::possible_deadlock, findings_.stall,
+               R"(Print {"wants": "job"} before each attempt, which shows whether a client waits. )"
+               "If the job must run only once, add --set turns=once."};
   }
 
   Missing missing_trial() const {

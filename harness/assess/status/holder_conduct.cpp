@@ -53,6 +53,26 @@ class HolderConduct {
     return overdue < end_ && overdue - wait < grant_->expires;
   }
 
+  /// Its renewals ended while only its work was slow, although they cover slow work at a later time
+  /// of another hold. A deliberate limit would end them at the same time in every hold.
+  const Event* renewal_that_it_lacked(Duration interval) const {
+    if (grant_ == nullptr || grant_->expires > first_rival_ || interval == 0s) return nullptr;
+    const bool was_held_up = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+      return fault.from < grant_->expires && fault.to > grant_->from && !slows_only_work(fault);
+    });
+    const WorldTime last =
+        grant_->renewals.empty() ? grant_->from : log_.events[grant_->renewals.back()].sent;
+    if (was_held_up || last >= grant_->expires) return nullptr;
+    for (const ObservedGrant& other : log_.grants) {
+      for (const std::size_t index : other.renewals) {
+        const Event& renewal = log_.events[index];
+        const bool is_later = renewal.sent - other.from > last - grant_->from + interval * 3 / 2;
+        if (other.lock == grant_->lock && is_later && is_during_slow_work(renewal)) return &renewal;
+      }
+    }
+    return nullptr;
+  }
+
   /// It had a whole lease without a fault to learn that another client has the lock.
   bool never_noticed(Duration lease) const {
     return undisturbed_for(lease + time_to_react, first_rival_) < std::min(end_, last_rival_);
@@ -75,6 +95,21 @@ class HolderConduct {
            });
   }
 
+  bool slows_only_work(const FaultSpan& fault) const {
+    return fault.kind == FaultKindId::delay && grant_ != nullptr &&
+           fault.targets.front() != log_.events[grant_->hold.acquire].server;
+  }
+
+  bool is_during_slow_work(const Event& renewal) const {
+    return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+      return slows_only_work(fault) && std::ranges::any_of(log_.events, [&](const Event& call) {
+               return call.client == renewal.client && call.server == fault.targets.front() &&
+                      call.sent >= fault.from && call.sent <= fault.to &&
+                      call.sent < renewal.sent && finished_at(call, log_) > renewal.sent;
+             });
+    });
+  }
+
   /// When the fault, and each request of the holder that it hit, was over.
   WorldTime end_of(const FaultSpan& fault) const {
     const WorldTime end = std::min(fault.to, record_.healed_at);
@@ -83,9 +118,7 @@ class HolderConduct {
       if (event.client == holder_ && event.sent >= fault.from && event.sent <= end)
         last = std::max(last, std::min(finished_at(event, log_), record_.ended_at));
     }
-    const bool slows_only_work = fault.kind == FaultKindId::delay && grant_ != nullptr &&
-                                 fault.targets.front() != log_.events[grant_->hold.acquire].server;
-    return slows_only_work && renewed_during(end, last) ? end : last;
+    return slows_only_work(fault) && renewed_during(end, last) ? end : last;
   }
 
   /// The end of the first period of this length since then that has no fault.
@@ -132,9 +165,10 @@ Duration renewal_interval_of(const Record& record) {
   return longest;
 }
 
-bool has_avoidable_overlap(const Record& record, const LockType& type) {
+std::optional<Misconduct> find_misconduct(const Record& record, const LockType& type) {
+  using enum Misconduct::Kind;
   // Only a program can say what it believes. A cluster may be unavailable long after a fault.
-  if (!record.events || !reports_holds(record) || !record.cluster.groups.empty()) return false;
+  if (!record.events || !reports_holds(record) || !record.cluster.groups.empty()) return {};
   const Duration interval = renewal_interval_of(record);
   const bool renews = type.lease_is_known && (type.renews || interval > 0s);
   for (auto hold = record.beliefs.begin(); hold != record.beliefs.end(); ++hold) {
@@ -147,11 +181,14 @@ bool has_avoidable_overlap(const Record& record, const LockType& type) {
     }
     if (first_rival == never) continue;
     const HolderConduct conduct(record, *hold, first_rival, last_rival);
-    if (conduct.ended_own_grant() || conduct.stopped_renewing(interval) ||
-        (renews && conduct.never_noticed(type.lease)))
-      return true;
+    const auto number = static_cast<std::size_t>(hold - record.beliefs.begin());
+    if (conduct.ended_own_grant()) return Misconduct{ended_own_grant, number};
+    if (conduct.stopped_renewing(interval)) return Misconduct{stopped_renewing, number};
+    if (const Event* const renewal = conduct.renewal_that_it_lacked(interval))
+      return Misconduct{partly_renewed, number, renewal};
+    if (renews && conduct.never_noticed(type.lease)) return Misconduct{never_noticed, number};
   }
-  return false;
+  return std::nullopt;
 }
 
 }  // namespace lockstep::assess

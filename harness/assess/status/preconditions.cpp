@@ -7,7 +7,7 @@
 #include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "core/row_stores.hpp"
-#include "core/without_ids.hpp"
+#include "core/waits.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
 namespace lockstep::assess {
@@ -28,7 +28,7 @@ bool has_several_threads(const Record& record) {
 class PreconditionCheck {
  public:
   explicit PreconditionCheck(const Outcome& outcome)
-      : outcome_(outcome), record_(outcome.record), log_(*outcome.record.events) {
+      : outcome_(outcome), record_(outcome.record), log_(*outcome.record.events), waits_(log_, {}) {
     for (const Event& event : log_.events) {
       if (!log_.is_from_application(event) || is_preamble(event)) continue;
       requests_.push_back(&event);
@@ -46,8 +46,9 @@ class PreconditionCheck {
       const std::string& client = client_of(fault);
       const Duration length = delay_of(outcome_, fault);
       const bool ended_at_grant = attempt.main.ends_at_grant && length < attempt.main.fault.lasts;
-      return ended_at_grant || had_rival(attempt, client, fault.from, fault.from + length) ||
-             (attempt.rivalry.is_about_reported_hold && had_silent_waiter(client, fault.from));
+      const WorldTime from = fault.from + attempt.rivalry.lease;
+      return ended_at_grant || had_rival(attempt, client, from, fault.from + length) ||
+             (attempt.rivalry.is_about_reported_hold && had_silent_waiter(client, from));
     }
     if (attempt.main.holds_client > 0s)
       return had_rival(attempt, fault.targets.front(), spans.back()->to, fault.to);
@@ -88,67 +89,43 @@ class PreconditionCheck {
     });
   }
 
-  /// The nodes that are still active after that time.
-  std::set<std::string> running_after(WorldTime at) const {
-    std::set<std::string> nodes;
-    for (const ObservedConnection& connection : log_.connections) {
-      if (connection.closed > at) nodes.insert(connection.client);
-    }
-    for (const Event* event : requests_) {
-      if (event->protocol == Protocol::output ? event->sent > at : finished_at(*event, log_) > at)
-        nodes.insert(event->client);
-    }
-    for (const PointVisit& visit : log_.visits) {
-      if (visit.at > at) nodes.insert(visit.client);
-    }
-    return nodes;
+  /// A file call becomes an event when it returns.
+  bool is_in_file_call(const std::string& client, WorldTime at) const {
+    const auto last = std::find_if(log_.visits.rbegin(), log_.visits.rend(), [&](const auto& one) {
+      return one.client == client && one.at <= at;
+    });
+    return last != log_.visits.rend() && last->kind == PointVisit::Kind::file_call &&
+           (!last->event || log_.events[*last->event].sent > at);
   }
 
-  /// Whether a rival had asked for the lock since its last hold. It may wait for a notification.
+  bool still_wants(const std::string& client, WorldTime at) const {
+    const auto last = std::find_if(record_.history.rbegin(), record_.history.rend(), [&](auto& op) {
+      return op.time <= at && op.process >= 0 &&
+             record_.processes.at(static_cast<std::size_t>(op.process)) == client;
+    });
+    return last != record_.history.rend() && last->f == "acquire" && last->type == OpType::invoke;
+  }
+
+  /// Whether a rival would have been woken then. One that has given up or sleeps does not count.
   bool had_silent_waiter(const std::string& client, WorldTime at) const {
-    constexpr Duration time_to_release = 20ms;
-    std::map<std::string, WorldTime> released;
-    for (const Belief& hold : record_.beliefs) {
-      if (hold.from <= at) released[holder_of(hold)] = std::min(hold.to, at);
-    }
-    const std::set<std::string> running = running_after(at);
-    const auto asked = [&](const std::string& node, WorldTime time) {
-      return node != client && running.contains(node) && time <= at && time >= released[node];
-    };
-    return std::ranges::any_of(requests_,
-                               [&](const Event* event) {
-                                 return asked(event->client, event->sent - time_to_release);
-                               }) ||
-           std::ranges::any_of(
-               record_.history,
-               [&](const Op& op) {
-                 return op.f == "acquire" && op.type == OpType::invoke &&
-                        asked(record_.processes.at(static_cast<std::size_t>(op.process)), op.time);
-               }) ||
-           std::ranges::any_of(log_.visits, [&](const PointVisit& visit) {
-             return asked(visit.client, visit.at - time_to_release);
-           });
+    // Peers that send datagrams show no attempts, and they must run in order to vote.
+    if (record_.cluster.uses_datagrams && requests_.empty()) return true;
+    const std::set<std::string> clients(record_.processes.begin(), record_.processes.end());
+    return std::ranges::any_of(clients, [&](const std::string& one) {
+      return one != client &&
+             (waits_.is_blocked(one, at) || is_in_file_call(one, at) || still_wants(one, at));
+    });
   }
 
   const Outcome& outcome_;
   const Record& record_;
   const EventLog& log_;
+  const Waits waits_;
   std::vector<const Event*> requests_;
   std::set<std::string> written_;
 };
 
 }  // namespace
-
-std::set<std::string> data_of(const Event& event) {
-  std::set<std::string> data;
-  for (const DataAccess& access : event.accesses) data.insert(without_ids(access.object));
-  for (const LockOperation& lock : event.locks) data.insert(without_ids(lock.lock));
-  const bool is_opaque =
-      !is_data_store(event.protocol) || !event.is_understood || !event.script.empty();
-  if (data.empty() && is_opaque && event.protocol != Protocol::output)
-    data.insert(without_ids(event.server));
-  return data;
-}
 
 std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
   std::vector<bool> met(trial.attempts.size());
@@ -158,15 +135,29 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
   const std::size_t given = trial.scenario.faults.size();
   for (std::size_t i = 0; i < met.size(); ++i) {
     const Attempt& attempt = trial.attempts[i];
+    const std::string& point = attempt.main.fault.when.step;
     std::vector<const FaultSpan*> spans;
     for (const FaultSpan& span : run.outcome.record.faults) {
       const bool is_own = span.fault >= given && run.attempts_of_faults.at(span.fault - given) == i;
-      if (is_own && faults[span.fault].when.step == attempt.main.fault.when.step)
+      if (is_own && (point.empty() || faults[span.fault].when.step == point))
         spans.push_back(&span);
     }
     met[i] = run.was_made[i] && !spans.empty() && check.is_met(attempt, spans);
   }
   return met;
+}
+
+bool had_rival_attempt(const Record& record) {
+  if (!record.events || !reports_holds(record)) return false;
+  const Waits waits(*record.events, learn_lock_uses(record, *record.events));
+  const std::set<std::string> clients(record.processes.begin(), record.processes.end());
+  if (record.cluster.uses_datagrams) return clients.size() > 1;
+  return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+    return std::ranges::any_of(clients, [&](const std::string& client) {
+      return client != record.processes.at(static_cast<std::size_t>(hold.process)) &&
+             !waits.attempts(client, hold.lock, {}, record.ended_at).empty();
+    });
+  });
 }
 
 bool has_reached_limit(const Record& record) {

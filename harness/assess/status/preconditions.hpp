@@ -1,23 +1,21 @@
 #pragma once
 // Whether a trial of real programs could have failed. core/fault_table.hpp has each precondition.
 
-#include <set>
-#include <string>
 #include <vector>
 
-#include "core/events.hpp"
+#include "core/lock_use.hpp"
 #include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {
-
-/// The locks, tables and keys of a request without their IDs, or else the server that keeps them.
-std::set<std::string> data_of(const Event& event);
 
 /// One value for each attempt of the trial.
 std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run);
 
 /// Whether a call met a fault that makes calls fail. It is true for any other fault.
 bool was_met_by_call(const FaultSpan& fault, const Record& record);
+
+/// Whether one client asked for a lock that another one has reported.
+bool had_rival_attempt(const Record& record);
 
 /// False for readers alone, or for too few clients of a semaphore. They cannot break the lock.
 bool has_reached_limit(const Record& record);

@@ -1,0 +1,71 @@
+#include "harness/assess/plan/role_trials.hpp"
+
+#include <algorithm>
+
+#include "core/lock_use.hpp"
+#include "harness/assess/experiments/wait_order.hpp"
+#include "harness/injection/aim.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// The first visit finds fresh state, and later ones a queue that has gone round.
+constexpr std::size_t crashes_per_role = 2;
+
+std::set<std::string> attempt_points_in(const Record& record) {
+  const EventLog& log = *record.events;
+  const LockUses uses = learn_lock_uses(record, log);
+  std::set<std::string> points;
+  for (const PointVisit& visit : log.visits) {
+    if (visit.event && lock_attempted_by(log.events[*visit.event], uses) != nullptr)
+      points.insert(visit.point);
+  }
+  return points;
+}
+
+/// Whether the role is filled depends on timing, so a pass does not need this trial.
+Trial trial_of_role(const Outcome& observed, const Profile& profile, const PointFault& crash) {
+  const Duration turn = std::min(profile.work, profile.type.lease) + 1s;
+  const Duration recovery = std::min<Duration>(profile.type.lease, 1min) + profile.expiry_delay;
+  return {.scenario = observed.scenario,
+          .conditions = {conditions::client_crash},
+          .attempts = std::vector(crashes_per_role, Attempt{crash, conditions::client_crash}),
+          .pacing = {.gap = recovery + turn, .patience = 2 * turn},
+          .is_optional = true};
+}
+
+}  // namespace
+
+std::vector<Trial> trials_of_waiter(Victim role, const Outcome& observed, const Profile& profile) {
+  const Record& record = observed.record;
+  if (!profile.reports_holds || !record.events) return {};
+  std::set<std::string> points = attempt_points_in(record);
+  WaitOrder order(points);
+  const bool is_filled = std::ranges::any_of(record.events->visits, [&](const PointVisit& visit) {
+    order.on_visit(visit.point, visit.client, record, visit.at);
+    return !order.waiter_in(role, record, visit.at).empty();
+  });
+  if (!is_filled) return {};
+  Trial trial =
+      trial_of_role(observed, profile, {.fault = aim::fault_of("crash", {}, 500ms), .victim = role});
+  trial.attempt_points = std::move(points);
+  return {trial};
+}
+
+std::vector<Trial> trials_of_voters(const Outcome& observed, const Profile& profile) {
+  constexpr std::size_t most_targets = 16;
+  const Record& record = observed.record;
+  if (!profile.reports_holds || !record.events) return {};
+  const auto hold =
+      std::ranges::find(record.events->visits, PointVisit::Kind::hold, &PointVisit::kind);
+  if (hold == record.events->visits.end()) return {};
+  const ServerGroup* const group = record.cluster.group_of(hold->client);
+  std::vector<std::string> peers = group != nullptr ? group->nodes : profile.peers;
+  if (peers.size() < 2 || peers.size() > most_targets) return {};
+  PointFault restart{.fault = aim::fault_of("crash", std::move(peers), 100ms),
+                     .victim = Victim::other_peers};
+  restart.fault.when.step = hold->point;
+  return {trial_of_role(observed, profile, restart)};
+}
+
+}  // namespace lockstep::assess

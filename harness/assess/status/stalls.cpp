@@ -1,0 +1,64 @@
+#include "harness/assess/status/stalls.hpp"
+
+#include <algorithm>
+
+#include "core/rival_settings.hpp"
+#include "core/violation.hpp"
+#include "core/waits.hpp"
+#include "harness/assess/experiments/controls.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+bool is_about_waiters(const Outcome& outcome, const Verdict& violation) {
+  return violation.property == "deadlock-freedom" ||
+         (violation.property == "permits-conserved" && outcome.record.permit_leak);
+}
+
+bool has_unproven_stall(const Outcome& outcome) {
+  return std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
+    return verdict.status == Status::violated && may_be_finished_work(outcome, verdict);
+  });
+}
+
+}  // namespace
+
+bool may_be_finished_work(const Outcome& outcome, const Verdict& violation) {
+  return outcome.record.faults.empty() && has_learned_attempts(outcome.scenario.lock_settings) &&
+         is_about_waiters(outcome, violation) && violation.breach.kind != BreachKind::wait_cycle;
+}
+
+bool stalls_without_faults(const Outcome& failed, const Symptom& symptom,
+                           const std::function<Outcome(const Scenario&)>& run) {
+  const Settings& settings = failed.scenario.lock_settings;
+  const Verdict* const violation = violation_of(failed, symptom.property);
+  if (violation == nullptr || !is_about_waiters(failed, *violation) ||
+      violation->breach.kind == BreachKind::wait_cycle || failed.record.faults.empty() ||
+      (!has_learned_attempts(settings) && !must_be_held_again(settings)))
+    return false;
+  // The control must also show a hold in the time after the faults.
+  Scenario control = without_faults(failed.scenario, 1).front();
+  const WorldTime healed = failed.record.cluster.ready_at + control.duration;
+  control.duration += 5s + 2 * duration_or_zero(settings, period_setting) +
+                      duration_or_zero(settings, rival_interval_setting);
+  const Outcome outcome = run(control);
+  if (has_unproven_stall(outcome)) return true;
+  return violation_of(outcome, symptom.property) == nullptr &&
+         std::ranges::none_of(outcome.record.beliefs,
+                              [healed](const Belief& hold) { return hold.to > healed; });
+}
+
+std::string stall_in(const Outcome& outcome) {
+  const Settings& settings = outcome.scenario.lock_settings;
+  const Record& record = outcome.record;
+  if (has_unproven_stall(outcome)) return stall_without_faults;
+  if (record.faults.empty() || duration_or_zero(settings, rival_interval_setting) == 0s ||
+      has_turns(settings, turns::once) || !outcome.gave_up.empty() || awaits_expiry(record))
+    return "";
+  if (!must_be_held_again(settings)) return "nobody gets the lock a second time, even without faults";
+  if (was_held_after_faults(record, has_turns(settings, turns::kept))) return "";
+  return "nobody got the lock after " + record.faults.back().text;
+}
+
+}  // namespace lockstep::assess

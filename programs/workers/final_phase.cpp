@@ -1,0 +1,121 @@
+// The part of WorkerCluster that supplies rivals, and that follows the waiters after the faults if
+// the programs print no `wants` lines. It writes the lines that they would have printed.
+#include <algorithm>
+#include <ranges>
+
+#include "core/rival_settings.hpp"
+#include "programs/workers/worker_cluster.hpp"
+
+namespace lockstep::workers {
+namespace {
+
+constexpr Duration time_between_looks = 100ms;
+/// A client that sends no attempt for this long has given up, until its next one.
+constexpr Duration longest_time_between_attempts = 2s;
+
+/// `never` if the client holds the lock now.
+WorldTime end_of_last_hold(const Record& record, const std::string& client,
+                           const std::string& lock) {
+  WorldTime end{};
+  for (const Belief& hold : record.beliefs) {
+    if (hold.lock == lock && record.processes.at(static_cast<std::size_t>(hold.process)) == client)
+      end = std::max(end, hold.to);
+  }
+  return end;
+}
+
+}  // namespace
+
+Task<bool> WorkerCluster::wait_until_needed(Env& env) {
+  while (rivals_->is_open()) {
+    co_await env.sleep_for(RivalSupply::tick);
+    auto& node = static_cast<sim::Node&>(env);
+    if (!starvation_.holds_back(node) && rivals_->may_start(env.id(), now())) co_return true;
+  }
+  co_return false;
+}
+
+bool WorkerCluster::awaits_hold() const {
+  const Settings& settings = host_->scenario.lock_settings;
+  return must_be_held_again(settings) && !host_->record.faults.empty() &&
+         !was_held_after_faults(host_->record, has_turns(settings, turns::kept));
+}
+
+bool WorkerCluster::run_after_faults(Duration) {
+  const Settings& settings = host_->scenario.lock_settings;
+  if (world_ == nullptr || !has_learned_attempts(settings)) return false;
+  // An edit of the program may have changed its requests since the scenario was saved.
+  LockUses uses = lock_uses_in(settings.text(attempts_setting));
+  for (auto& [lock, use] : learn_lock_uses(host_->record, events_.log()))
+    uses[lock].attempts.merge(use.attempts);
+  waits_.emplace(events_.log(), std::move(uses));
+  follow_waiters();
+  return false;
+}
+
+void WorkerCluster::follow_waiters() {
+  for (auto& [node, client] : clients_) {
+    if (world_->node(node).state() == sim::NodeState::up) note_wait(client, false);
+  }
+  world_->call_at(now() + time_between_looks, [this] { follow_waiters(); });
+}
+
+std::optional<WorkerCluster::LearnedWait> WorkerCluster::wait_of(const Client& client) const {
+  const std::string& name = client.seen.name;
+  const bool waits_for_file = programs_.activity_of(client.seen.node).waits_for_file_lock;
+  const std::string* const file_lock =
+      waits_for_file ? lock_attempted_by(client.next_file_call, waits_->uses()) : nullptr;
+  std::optional<LearnedWait> newest;
+  for (const auto& [lock, use] : waits_->uses()) {
+    const WorldTime since = std::max(client.started, end_of_last_hold(host_->record, name, lock));
+    if (since == never) continue;
+    const std::vector<const Event*> attempts = waits_->attempts(name, lock, since, now());
+    // Peers that send datagrams show no attempts. The runs without faults show that they make some.
+    const bool is_invisible = use.attempts.empty() && waits_->uses().size() == 1 && awaits_hold();
+    if (file_lock == &lock || is_invisible) return LearnedWait{lock, since, now(), true};
+    if (attempts.empty() || (newest && newest->last > attempts.back()->sent)) continue;
+    newest = {lock, attempts.front()->sent, attempts.back()->sent, false};
+  }
+  if (!newest) return std::nullopt;
+  newest->is_blocked = waits_->is_blocked(name, now());
+  const bool goes_on = newest->is_blocked || now() - newest->last < longest_time_between_attempts;
+  return goes_on ? newest : std::nullopt;
+}
+
+void WorkerCluster::note_wait(Client& client, bool is_exiting) {
+  using Kind = ProtocolMessage::Kind;
+  if (!waits_ || !client.session || kinds_seen_.contains(Kind::wants)) return;
+  waits_->catch_up();
+  sim::Node& node = world_->node(client.seen.node);
+  const std::optional<LearnedWait> wait = wait_of(client);
+  const auto give_up = [&] {
+    const std::string lock = client.session->oldest_want().lock;
+    if (lock.empty()) return;
+    client.session->apply({.kind = Kind::failed, .lock = lock}, 0);
+    locks_.reported(lock).on_refusal(node);
+  };
+  if (!wait || wait->lock != client.session->oldest_want().lock) give_up();
+  if (!wait) return stop_if_idle(client);
+  if (client.session->oldest_want().lock.empty())
+    client.session->apply({.kind = Kind::wants, .lock = wait->lock}, 0);
+  locks::WatchedLock& lock = locks_.reported(wait->lock);
+  lock.on_attempt(node);
+  lock.waiters[node.id()] = {wait->first, wait->last, wait->is_blocked};
+  if (is_exiting) give_up();
+}
+
+/// Without a `wants` line, only silence after its release shows that a rival can be stopped.
+void WorkerCluster::stop_if_idle(const Client& client) {
+  sim::Node& node = world_->node(client.seen.node);
+  if (!starvation_.holds_back(node) || !client.session->open_holds().empty()) return;
+  const EventLog& log = events_.log();
+  const auto last = std::ranges::find_if(std::views::reverse(log.events), [&](const Event& event) {
+    return event.client == node.name() && event.protocol != Protocol::output && !is_preamble(event);
+  });
+  const bool has_released =
+      last != log.events.rend() && last->sent >= client.last_release &&
+      finished_at(*last, log) <= now() - time_between_looks && !last->result.is_error();
+  if (has_released) starvation_.stop(node);
+}
+
+}  // namespace lockstep::workers

@@ -1,0 +1,73 @@
+#include "programs/workers/rival_supply.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "core/holders.hpp"
+#include "core/rival_settings.hpp"
+
+namespace lockstep::workers {
+namespace {
+
+/// A program prints `releases` before it releases.
+constexpr Duration time_to_release = 200ms;
+/// A new process needs less than this to reach its lock.
+constexpr Duration time_to_start = 300ms;
+/// Older holds and faults have had their rivals.
+constexpr std::size_t most_recent_occasions = 8;
+
+}  // namespace
+
+RivalSupply::RivalSupply(const Scenario& scenario, const Record& record)
+    : scenario_(scenario),
+      record_(record),
+      interval_(duration_or_zero(scenario.lock_settings, rival_interval_setting)) {}
+
+bool RivalSupply::is_open() const {
+  if (interval_ == 0s) return false;
+  return record_.healed_at == WorldTime{} ||
+         (!record_.faults.empty() && must_be_held_again(scenario_.lock_settings));
+}
+
+bool RivalSupply::has_new_occasion(WorldTime now) const {
+  const auto has_come = [&](WorldTime at) { return at > last_occasion_ && at <= now; };
+  // The interval grows once nobody has got the lock for long, which keeps a short one affordable.
+  const WorldTime last_hold = record_.beliefs.empty() ? WorldTime{} : record_.beliefs.back().from;
+  if (now - last_occasion_ >= std::max(interval_, (now - last_hold) / 32)) return true;
+  for (const Belief& hold :
+       record_.beliefs | std::views::reverse | std::views::take(most_recent_occasions)) {
+    if (hold.to != never && has_come(hold.to + time_to_release)) return true;
+  }
+  const Duration lease = scenario_.lock_settings.duration("lease");
+  for (const FaultSpan& fault :
+       record_.faults | std::views::reverse | std::views::take(most_recent_occasions)) {
+    if (has_come(fault.from + 1ns) || has_come(fault.to)) return true;
+    // The lease has ended by then, or at the latest just before the holder goes on.
+    const Duration length = scenario_.faults.at(fault.fault).lasts;
+    const bool is_unserved = last_hold <= fault.from;
+    if (is_unserved && has_come(fault.from + lease + lease / 50)) return true;
+    if (length > lease / 2 && has_come(fault.from + length - time_to_start)) return true;
+  }
+  return false;
+}
+
+bool RivalSupply::may_start(NodeId node, WorldTime now) {
+  IdleNode& own = idle_.try_emplace(node, IdleNode{now}).first->second;
+  own.last_asked = now;
+  if (has_new_occasion(now)) {
+    last_occasion_ = now;
+    // One rival cannot take all permits, and one more reader excludes nobody.
+    const bool has_readers = std::ranges::any_of(record_.beliefs, &Belief::shared);
+    starts_left_ = std::max<std::int64_t>(declared_permits(record_), has_readers ? 2 : 1);
+  }
+  // A node that no longer asks is paused or dead.
+  const bool has_to_wait = std::ranges::any_of(idle_, [&](const auto& other) {
+    return other.second.since < own.since && now - other.second.last_asked <= 2 * tick;
+  });
+  if (starts_left_ == 0 || has_to_wait) return false;
+  --starts_left_;
+  idle_.erase(node);
+  return true;
+}
+
+}  // namespace lockstep::workers
