@@ -169,7 +169,8 @@ std::string text_of(const LockUses& uses) {
     if (!text.empty()) text += '\n';
     for (const std::uint32_t hash : use.attempts) {
       std::array<char, 8> digits{};
-      text.append(digits.data(), std::to_chars(digits.begin(), digits.end(), hash, hexadecimal).ptr);
+      text.append(digits.data(),
+                  std::to_chars(digits.begin(), digits.end(), hash, hexadecimal).ptr);
       text += ',';
     }
     if (!use.attempts.empty()) text.pop_back();

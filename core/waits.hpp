@@ -1,5 +1,6 @@
 #pragma once
-// Follows who waits for a reported lock, by the clients' requests. It serves during a run and after.
+// Follows who waits for a reported lock, by the clients' requests. It serves during a run and
+// after.
 
 #include <map>
 #include <string>
@@ -29,8 +30,8 @@ class Waits {
 
  private:
   struct Client {
-    std::map<std::string, std::vector<const Event*>> attempts;          // by lock
-    std::map<std::size_t, std::vector<const Event*>> requests;          // by connection
+    std::map<std::string, std::vector<const Event*>> attempts;  // by lock
+    std::map<std::size_t, std::vector<const Event*>> requests;  // by connection
   };
 
   const EventLog& log_;

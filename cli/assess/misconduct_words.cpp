@@ -47,8 +47,9 @@ void explain_misconduct(const assess::Misconduct& misconduct, const Outcome& run
       " This is a bug, because {} renews its lease and so could have noticed the loss. It still "
       "held the lock a whole lease after the faults had ended and another client had got it.",
       holder);
-  diagnosis.fix = {.text = "Stop the work as soon as a renewal or the session shows that the lock "
-                           "is lost, and print a `lost` line."};
+  diagnosis.fix = {.text =
+                       "Stop the work as soon as a renewal or the session shows that the lock "
+                       "is lost, and print a `lost` line."};
 }
 
 }  // namespace lockstep

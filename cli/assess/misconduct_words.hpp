@@ -6,7 +6,8 @@
 
 namespace lockstep {
 
-/// Adds the rule to the cause, and replaces the fix, unless the diagnosis already names the mistake.
+/// Adds the rule to the cause, and replaces the fix, unless the diagnosis already names the
+/// mistake.
 void explain_misconduct(const assess::Misconduct& misconduct, const Outcome& run,
                         reports::Diagnosis& diagnosis);
 

@@ -112,9 +112,9 @@ void WorkerCluster::stop_if_idle(const Client& client) {
   const auto last = std::ranges::find_if(std::views::reverse(log.events), [&](const Event& event) {
     return event.client == node.name() && event.protocol != Protocol::output && !is_preamble(event);
   });
-  const bool has_released =
-      last != log.events.rend() && last->sent >= client.last_release &&
-      finished_at(*last, log) <= now() - time_between_looks && !last->result.is_error();
+  const bool has_released = last != log.events.rend() && last->sent >= client.last_release &&
+                            finished_at(*last, log) <= now() - time_between_looks &&
+                            !last->result.is_error();
   if (has_released) starvation_.stop(node);
 }
 

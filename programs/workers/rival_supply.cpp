@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "core/fault_kinds.hpp"
 #include "core/holders.hpp"
 #include "core/rival_settings.hpp"
 
@@ -15,6 +16,11 @@ constexpr Duration time_to_release = 200ms;
 constexpr Duration time_to_start = 300ms;
 /// Older holds and faults have had their rivals.
 constexpr std::size_t most_recent_occasions = 8;
+
+bool stops_a_node(const std::string& kind) {
+  return kind == FaultKindId::gc_pause || kind == FaultKindId::partition ||
+         kind == FaultKindId::crash;
+}
 
 }  // namespace
 
@@ -31,24 +37,25 @@ bool RivalSupply::is_open() const {
 
 bool RivalSupply::has_new_occasion(WorldTime now) const {
   const auto has_come = [&](WorldTime at) { return at > last_occasion_ && at <= now; };
-  // The interval grows once nobody has got the lock for long, which keeps a short one affordable.
   const WorldTime last_hold = record_.beliefs.empty() ? WorldTime{} : record_.beliefs.back().from;
-  if (now - last_occasion_ >= std::max(interval_, (now - last_hold) / 32)) return true;
-  for (const Belief& hold :
-       record_.beliefs | std::views::reverse | std::views::take(most_recent_occasions)) {
-    if (hold.to != never && has_come(hold.to + time_to_release)) return true;
-  }
   const Duration lease = scenario_.lock_settings.duration("lease");
+  bool is_in_long_fault = false;
   for (const FaultSpan& fault :
        record_.faults | std::views::reverse | std::views::take(most_recent_occasions)) {
     if (has_come(fault.from + 1ns) || has_come(fault.to)) return true;
     // The lease has ended by then, or at the latest just before the holder goes on.
+    if (last_hold <= fault.from && has_come(fault.from + lease + lease / 50)) return true;
     const Duration length = scenario_.faults.at(fault.fault).lasts;
-    const bool is_unserved = last_hold <= fault.from;
-    if (is_unserved && has_come(fault.from + lease + lease / 50)) return true;
-    if (length > lease / 2 && has_come(fault.from + length - time_to_start)) return true;
+    if (length <= lease / 2) continue;
+    if (has_come(fault.from + length - time_to_start)) return true;
+    is_in_long_fault |= fault.to == never && stops_a_node(fault.kind);
   }
-  return false;
+  if (is_in_long_fault) return false;
+  // The interval grows once nobody has got the lock for long, which keeps a short one affordable.
+  if (now - last_occasion_ >= std::max(interval_, (now - last_hold) / 32)) return true;
+  return std::ranges::any_of(
+      record_.beliefs | std::views::reverse | std::views::take(most_recent_occasions),
+      [&](const Belief& hold) { return hold.to != never && has_come(hold.to + time_to_release); });
 }
 
 bool RivalSupply::may_start(NodeId node, WorldTime now) {

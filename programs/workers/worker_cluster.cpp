@@ -410,10 +410,10 @@ void WorkerCluster::collect_problems(const Record& record) {
                                 !is_directed(host_->scenario);
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
-  const bool is_stuck =
-      ((kinds_seen_.contains(ProtocolMessage::Kind::wants) || (waits_ && !record.history.empty())) &&
-       has_unserved_waiter()) ||
-      (application.is_deployment && !record.history.empty());
+  const bool is_stuck = ((kinds_seen_.contains(ProtocolMessage::Kind::wants) ||
+                          (waits_ && !record.history.empty())) &&
+                         has_unserved_waiter()) ||
+                        (application.is_deployment && !record.history.empty());
   problems_.has_nothing_to_check = nothing_happened && !is_stuck && application.is_deployment;
   problems_.has_spinning_thread = programs_.has_spinning_thread();
   if (nothing_happened && !is_stuck && !application.is_deployment) {

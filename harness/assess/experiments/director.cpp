@@ -88,7 +88,9 @@ struct DirectorState {
 class Director final : public FaultDirector, private DirectorState {
  public:
   Director(const Trial& trial, TrialRun& run)
-      : trial_(trial), run_(run), is_open_(trial.attempts.size(), true),
+      : trial_(trial),
+        run_(run),
+        is_open_(trial.attempts.size(), true),
         order_(trial.attempt_points) {}
 
   std::vector<Fault> faults_at(const std::string& point, const std::string& client,

@@ -39,7 +39,9 @@ std::vector<GuardingHold> guarding_holds(const Record& record) {
     if (!reports_holds(record) && std::ranges::count(guarding, grant) == 0) continue;
     // A lease that the client computes from its clock differs a little each time.
     const Duration lease =
-        grant == nullptr ? 0s : std::chrono::round<std::chrono::milliseconds>(grant->hold.lease / 100) * 100;
+        grant == nullptr
+            ? 0s
+            : std::chrono::round<std::chrono::milliseconds>(grant->hold.lease / 100) * 100;
     holds.push_back({&hold,
                      record.processes.at(static_cast<std::size_t>(hold.process)),
                      {without_ids(hold.lock), lease}});
@@ -98,7 +100,8 @@ std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free, bool with_
     std::vector<Heartbeat> own;
     for (const auto& [shape, one] : by_shape) own.push_back(one);
     sort_stably_by(own, [](const Heartbeat& one) { return -one.silence; });
-    std::copy_n(own.begin(), std::min(own.size(), most_kinds_per_lock), std::back_inserter(heartbeats));
+    std::copy_n(own.begin(), std::min(own.size(), most_kinds_per_lock),
+                std::back_inserter(heartbeats));
   }
   sort_stably_by(heartbeats, [](const Heartbeat& one) { return one.lease - one.silence; });
   return heartbeats;

@@ -1,6 +1,6 @@
 #pragma once
-// A holder has least of its lease left just before a renewal or its release, so a margin is measured
-// there, for each lock.
+// A holder has least of its lease left just before a renewal or its release, so a margin is
+// measured there, for each lock.
 
 #include <string>
 #include <vector>
@@ -15,13 +15,14 @@ struct Heartbeat {
   WorldTime sent;
   Duration silence;  // since the previous one, or since the grant
   WorldTime end_of_hold;
-  Duration lease{};     // zero if no request shows it
+  Duration lease{};  // zero if no request shows it
   std::string server{};
 };
 
 /// For each lock and each kind of heartbeat in a run without faults, the one after the longest
-/// silence. If no request is known to renew the lock, any that the holder sends to the lock's server
-/// may do so. The end of a hold is a kind too, if `with_ends`. Those with least lease left come first.
+/// silence. If no request is known to renew the lock, any that the holder sends to the lock's
+/// server may do so. The end of a hold is a kind too, if `with_ends`. Those with least lease left
+/// come first.
 std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free, bool with_ends = false);
 
 /// For the longest hold of each lock, its first request that is not about the lock, or else its

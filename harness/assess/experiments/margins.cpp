@@ -73,7 +73,8 @@ class MarginSearch {
   }
 
   /// A rival may come some time after a lease that no request shows has ended. So only the last
-  /// refusal proves that the lease was still there. Returns nothing unless that came shortly before.
+  /// refusal proves that the lease was still there. Returns nothing unless that came shortly
+  /// before.
   std::optional<std::int64_t> time_to_last_refusal(const Scenario& paused, const Heartbeat& one) {
     const Outcome outcome = run_(paused);
     const std::vector<Belief>& holds = outcome.record.beliefs;
@@ -252,7 +253,8 @@ bool uses_up_lease(FaultId fault) {
   return std::ranges::count(faults, fault) > 0;
 }
 
-/// A worker's slow turn may come after its short observation. An application's load does not change.
+/// A worker's slow turn may come after its short observation. An application's load does not
+/// change.
 Outcome longer_run(const Outcome& observed, const std::function<Outcome(const Scenario&)>& run) {
   constexpr std::int64_t wanted_holds = 40;
   constexpr std::int64_t largest_factor = 8;
@@ -308,8 +310,8 @@ std::optional<std::int64_t> margin_of_program(MarginSearch& search, const FaultS
   if (has_idle_pause(failing)) return search.lowered({}, failing);
   std::optional<std::int64_t> safe;
   Duration silence{};
-  const bool depends_on_lease = uses_up_lease(scale.id) || scale.id == FaultId::clock_drift ||
-                                scale.id == FaultId::long_work;
+  const bool depends_on_lease =
+      uses_up_lease(scale.id) || scale.id == FaultId::clock_drift || scale.id == FaultId::long_work;
   const auto fault = std::ranges::find(failing.faults, scale.kind, &Fault::kind);
   if (observed != nullptr && fault != failing.faults.end() && depends_on_lease &&
       !is_exposed(*observed)) {

@@ -22,7 +22,8 @@ void WaitOrder::on_visit(const std::string& point, const std::string& client, co
   });
   const auto own = std::ranges::find(waiters_, client, &Waiter::client);
   if (holds && own != waiters_.end()) waiters_.erase(own);
-  if (!holds && own == waiters_.end() && points_->contains(point)) waiters_.push_back({client, now});
+  if (!holds && own == waiters_.end() && points_->contains(point))
+    waiters_.push_back({client, now});
 }
 
 std::string WaitOrder::waiter_in(Victim role, const Record& record, WorldTime now) const {

@@ -42,7 +42,8 @@ Schedule::Episode FaultPairs::draw_episode(Random& random) const {
 /// The scenario's seed stays, because copies of the started programs serve only that one.
 Schedule FaultPairs::draw_schedule(Random& random) const {
   Schedule schedule{empty_.scenario.seed};
-  while (schedule.episodes.size() < pairs_per_run) schedule.episodes.push_back(draw_episode(random));
+  while (schedule.episodes.size() < pairs_per_run)
+    schedule.episodes.push_back(draw_episode(random));
   return schedule;
 }
 

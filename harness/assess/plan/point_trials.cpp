@@ -158,7 +158,8 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
       ++attempts.skipped;
       continue;
     }
-    Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition, profile));
+    Attempt& last =
+        attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition, profile));
     last.placement = Placement::last;
     last.not_before = point.last;
     if (last.main.fault.kind == FaultKindId::crash) last.main.fault.lasts = 1ms;

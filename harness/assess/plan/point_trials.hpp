@@ -18,7 +18,8 @@ struct Observation {
 };
 
 /// The run to which a rule's attempts are added.
-Trial trial_without_attempts(const Observation& seen, const Profile& profile, const PointRule& rule);
+Trial trial_without_attempts(const Observation& seen, const Profile& profile,
+                             const PointRule& rule);
 
 /// One list of trials for each rule that applies. It adds the attempts that a limit removes to
 /// `skipped`.

@@ -46,8 +46,8 @@ std::vector<Trial> trials_of_waiter(Victim role, const Outcome& observed, const 
     return !order.waiter_in(role, record, visit.at).empty();
   });
   if (!is_filled) return {};
-  Trial trial =
-      trial_of_role(observed, profile, {.fault = aim::fault_of("crash", {}, 500ms), .victim = role});
+  Trial trial = trial_of_role(observed, profile,
+                              {.fault = aim::fault_of("crash", {}, 500ms), .victim = role});
   trial.attempt_points = std::move(points);
   return {trial};
 }

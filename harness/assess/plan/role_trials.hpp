@@ -1,6 +1,6 @@
 #pragma once
-// The trials whose victim is chosen by its role at the lock. A fault at a point hits the client that
-// is there, and so never a waiter that is asleep, or a peer that has only voted.
+// The trials whose victim is chosen by its role at the lock. A fault at a point hits the client
+// that is there, and so never a waiter that is asleep, or a peer that has only voted.
 
 #include <vector>
 

@@ -268,7 +268,8 @@ void Findings::correct_blame(const Finding& finding, const Symptom& shrunk) {
   });
 }
 
-void Findings::blame_needed_faults(const Finding& bug, const Outcome& shrunk, const LockType& type) {
+void Findings::blame_needed_faults(const Finding& bug, const Outcome& shrunk,
+                                   const LockType& type) {
   const bool needs_no_fault = shrunk.record.faults.empty();
   const auto is_without_fault = [this](const std::string& summary) {
     const auto condition = std::ranges::find(planned, summary, &Condition::summary);

@@ -76,9 +76,9 @@ class EvidenceRules {
     static constexpr Rule of_saved_runs[] = {&Rules::divergence, &Rules::unchecked_saved_run,
                                              &Rules::precondition};
     static constexpr Rule of_plan[] = {
-        &Rules::divergence,  &Rules::no_result,       &Rules::early_end, &Rules::precondition,
-        &Rules::competition, &Rules::requested_fault, &Rules::no_points, &Rules::stall,
- &Rules::missing_trial};
+        &Rules::divergence,   &Rules::no_result,   &Rules::early_end,
+        &Rules::precondition, &Rules::competition, &Rules::requested_fault,
+        &Rules::no_points,    &Rules::stall,       &Rules::missing_trial};
     return scope_.has_only_saved_runs && !findings_.was_stopped ? first_of(of_saved_runs)
                                                                 : first_of(of_plan);
   }

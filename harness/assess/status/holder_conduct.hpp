@@ -12,7 +12,12 @@ namespace lockstep::assess {
 Duration renewal_interval_of(const Record& record);
 
 struct Misconduct {
-  enum class Kind : std::uint8_t { ended_own_grant, stopped_renewing, partly_renewed, never_noticed };
+  enum class Kind : std::uint8_t {
+    ended_own_grant,
+    stopped_renewing,
+    partly_renewed,
+    never_noticed
+  };
 
   Kind kind{};
   std::size_t hold = 0;  // an index into Record::beliefs

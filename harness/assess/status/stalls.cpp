@@ -56,7 +56,8 @@ std::string stall_in(const Outcome& outcome) {
   if (record.faults.empty() || duration_or_zero(settings, rival_interval_setting) == 0s ||
       has_turns(settings, turns::once) || !outcome.gave_up.empty() || awaits_expiry(record))
     return "";
-  if (!must_be_held_again(settings)) return "nobody gets the lock a second time, even without faults";
+  if (!must_be_held_again(settings))
+    return "nobody gets the lock a second time, even without faults";
   if (was_held_after_faults(record, has_turns(settings, turns::kept))) return "";
   return "nobody got the lock after " + record.faults.back().text;
 }

@@ -62,6 +62,7 @@ TEST_F(CompleteSearch, EachMissingObservationForbidsAPass) {
        [](Findings& one) { one.saw_contention = one.evidence.has_invariants = false; }},
       {"limit-not-reached", [](Findings& one) { one.reached_limit = false; }},
       {"no-points", [](Findings& one) { one.points.clear(); }},
+      {"possible-deadlock", [](Findings& one) { one.stall = "x"; }},
       {"no-rival", [](Findings& one) { --one.points.begin()->second.made, one.unmet = "x"; }},
       {"unmade-trial", [](Findings& one) { --one.points.begin()->second.made; }},
       {"unmade-trial", [](Findings& one) { one.tested.pop_back(); }},

@@ -87,6 +87,19 @@ TEST_F(OverlappedHolder, NeedNotNoticeItsLossIfItNeverRenews) {
   EXPECT_FALSE(is_at_fault_if_it_works_until(50s));
 }
 
+TEST_F(OverlappedHolder, IsAtFaultIfRenewalsCoverSlowWorkOnlyInAnotherHold) {
+  renews_at(3s);
+  record.faults = {{0, "delay", {"api", "app-1"}, "", WorldTime(4s), WorldTime(4010ms)},
+                   {1, "delay", {"api", "app-1"}, "", WorldTime(31s), WorldTime(31010ms)}};
+  Event& slow_call = log->events[request_at(31s)];
+  slow_call.server = "api";
+  slow_call.answered = WorldTime(45s);
+  log->grants.push_back({.lock = "job", .from = WorldTime(30s), .renewals = {request_at(32s)}});
+  EXPECT_FALSE(is_at_fault_if_it_works_until(12s));  // Both stop at the same limit.
+  log->grants[1].renewals.insert(log->grants[1].renewals.end(), {request_at(34s), request_at(36s)});
+  EXPECT_TRUE(is_at_fault_if_it_works_until(12s));
+}
+
 TEST_F(OverlappedHolder, IsAtFaultIfItWorksAfterItsOwnRelease) {
   renews_at(3s);
   renews_at(5s);

@@ -1,0 +1,114 @@
+// What a run shows about the use of a reported lock, on records that are written by hand.
+#include "core/lock_use.hpp"
+
+#include <gmock/gmock.h>
+
+#include "core/waits.hpp"
+
+namespace lockstep {
+namespace {
+
+class UsedLock : public testing::Test {
+ protected:
+  UsedLock() {
+    record.processes = {"app-1", "app-2"};
+    log.connections = {{.client = "app-1"}, {.client = "app-2"}};
+  }
+
+  /// Every command but GET writes.
+  Event& sends(std::size_t client, const std::string& command, const std::string& key,
+               Duration at) {
+    const auto kind = command == "GET" ? DataAccess::Kind::read : DataAccess::Kind::overwrite;
+    return log.events.emplace_back(Event{.protocol = Protocol::redis,
+                                         .shape = command,
+                                         .accesses = {{kind, key}},
+                                         .index = log.events.size(),
+                                         .client = record.processes.at(client),
+                                         .connection = client,
+                                         .sent = WorldTime(at),
+                                         .answered = WorldTime(at + 1ms)});
+  }
+
+  void holds(std::int64_t client, const std::string& lock, Duration from, Duration to) {
+    record.beliefs.push_back({.process = client,
+                              .lock = lock,
+                              .owner = {},
+                              .from = WorldTime(from),
+                              .to = WorldTime(to),
+                              .end = BeliefEnd::released});
+  }
+
+  std::string lock_of(const Event& request) const {
+    const LockUses uses = lock_uses_in(text_of(learn_lock_uses(record, log)));
+    const std::string* const lock = lock_attempted_by(request, uses);
+    return lock == nullptr ? "none" : *lock;
+  }
+
+  bool is_blocked(Duration at) const { return Waits(log, {}).is_blocked("app-2", WorldTime(at)); }
+
+  Record record;
+  EventLog log;
+};
+
+TEST_F(UsedLock, ARequestThatEqualsOneBeforeAHoldIsAnAttemptWhateverItsCommand) {
+  sends(0, "GET", "turn", 1s);
+  sends(0, "INCR", "turn", 2s);
+  holds(0, "my job", 3s, 4s);
+  EXPECT_EQ(lock_of(sends(1, "GET", "turn", 3500ms)), "my job");
+  EXPECT_EQ(lock_of(sends(1, "INCR", "turn", 3600ms)), "my job");
+}
+
+TEST_F(UsedLock, TheWorkTheReleaseAndDataThatIsOnlyReadAreNoAttempts) {
+  const Event& read = sends(0, "GET", "config", 500ms);
+  sends(0, "SETNX", "key", 1s);
+  holds(0, "job", 2s, 4s);
+  const Event& work = sends(0, "SET", "sum", 3s);
+  const Event& release = sends(0, "DEL", "key", 4s);
+  sends(0, "SETNX", "key", 5s);
+  holds(0, "job", 6s, 7s);
+  for (const Event* request : {&read, &work, &release}) EXPECT_EQ(lock_of(*request), "none");
+  EXPECT_THAT(learn_lock_uses(record, log).at("job").data, testing::ElementsAre("key"));
+}
+
+TEST_F(UsedLock, ARefusalBeforeTheHoldOfAnotherLockBelongsToItsOwnLock) {
+  sends(0, "SETNX", "a", 1s);
+  holds(0, "first", 1100ms, 5s);
+  const Event& refused = sends(1, "SETNX", "a", 2s);
+  const Event& granted = sends(1, "SETNX", "b", 3s);
+  holds(1, "second", 3100ms, 5s);
+  EXPECT_EQ(lock_of(refused), "first");
+  EXPECT_EQ(lock_of(granted), "second");
+}
+
+TEST_F(UsedLock, AnAttemptAtAnUnseenSiblingIsNotOneAtTheKnownLock) {
+  sends(0, "SETNX", "order:1", 1s);
+  holds(0, "order-1", 2s, 3s);
+  EXPECT_EQ(lock_of(sends(1, "SETNX", "order:1", 4s)), "order-1");
+  EXPECT_EQ(lock_of(sends(1, "SETNX", "order:2", 5s)), "none");
+}
+
+TEST_F(UsedLock, AClientWaitsToBeWokenOnlyWhileItsRequestOrSubscriptionLasts) {
+  sends(1, "SETNX", "key", 1s);
+  sends(1, "BLPOP", "key", 3s).answered = WorldTime(5s);
+  sends(1, "SUBSCRIBE", "key", 7s).action = Event::Action::subscribe;
+  log.connections[1].closed = WorldTime(9s);
+  for (const Duration at : {4s, 8s}) EXPECT_TRUE(is_blocked(at));
+  for (const Duration at : {2s, 6s, 10s}) EXPECT_FALSE(is_blocked(at));
+}
+
+TEST_F(UsedLock, AWatchCountsUntilTheClientSendsAnotherRequest) {
+  sends(1, "GET", "key", 1s).facts = {{SessionFact::Kind::watched, "key"}};
+  sends(1, "DEL", "own", 3s);
+  EXPECT_TRUE(is_blocked(2s));
+  EXPECT_FALSE(is_blocked(4s));
+}
+
+TEST(LockUses, ADamagedSettingKeepsWhatCanBeRead) {
+  const LockUses uses = lock_uses_in("nonsense\n1f,zz,,2a job\n peers\n");
+  EXPECT_THAT(uses.at("job").attempts, testing::ElementsAre(0x1fU, 0x2aU));
+  EXPECT_THAT(uses.at("peers").attempts, testing::IsEmpty());
+  EXPECT_EQ(uses.size(), 2U);
+}
+
+}  // namespace
+}  // namespace lockstep
