@@ -98,6 +98,9 @@ struct Trial {
   bool needs_long_work = false;
   bool awaits_turns = false;               // It goes on until the lock has changed hands enough.
   std::set<std::string> attempt_points{};  // at which clients ask for a lock
+  /// For each fault of a model's scenario, the condition that it stands for. A fault that only
+  /// prepares another one has a condition of its own here, which `conditions` may lack.
+  std::vector<Condition> fault_conditions{};
 
   /// Whether a holder is paused during a server's fault until a rival comes by. That pause may
   /// outlast the lease, and so cause a failure by itself.

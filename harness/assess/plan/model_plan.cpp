@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
+#include <span>
 
 #include "backends/backend.hpp"
 #include "core/fault_kinds.hpp"
@@ -18,6 +20,8 @@ namespace {
 
 constexpr std::uint64_t seeds_without_faults = 48;
 constexpr std::uint64_t seeds_per_fault = 8;  // in each round
+/// Of the seeds that are searched for runs without a second fault.
+constexpr std::uint64_t most_tries = 16 * seeds_per_fault;
 /// The rounds up to this one use the lock's own lease and one fault, so that they read easily.
 constexpr std::uint64_t last_plain_round = 3;
 
@@ -61,6 +65,23 @@ void add_runs_at_renewals(std::vector<Scenario>& runs, const Backend& backend) {
   }
 }
 
+/// Some injections bring a partition or a client's crash with them.
+Condition condition_of_fault(const Fault& fault, const Condition& planned) {
+  const bool may_partition = planned.id == FaultId::partition || planned.id == FaultId::failover ||
+                             planned.id == FaultId::server_partition;
+  if (fault.kind == FaultKindId::partition && !may_partition) return conditions::partition;
+  const bool crashes_client = fault.kind == FaultKindId::crash && fault.targets.front() == "self";
+  return crashes_client ? conditions::client_crash : planned;
+}
+
+/// Returns null if the trial has only faults of its main condition.
+const Condition* other_fault_in(const Trial& trial) {
+  const auto other = std::ranges::find_if(trial.fault_conditions, [&](const Condition& one) {
+    return one.id != trial.conditions.front().id;
+  });
+  return other == trial.fault_conditions.end() ? nullptr : &*other;
+}
+
 class ModelPlan final : public Plan {
  public:
   ModelPlan(const DrawOptions& options, const FaultSelection& selection)
@@ -69,7 +90,7 @@ class ModelPlan final : public Plan {
         injections_(injections_for(backend_)),
         long_work_(conditions::long_work.with(renews(backend_) ? Stress::none : Stress::delay)),
         seed_(options.base.seed),
-        is_whole_test_(selection.is_all) {
+        selection_(selection) {
     if (node_names(options.base).resources.empty())
       std::erase_if(injections_, [](const Injection& one) {
         return one.condition.id == FaultId::delayed_write;
@@ -102,7 +123,11 @@ class ModelPlan final : public Plan {
       for (const Injection& injection : injections_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
-      if (round_ == 1) add_matrix_runs(trials);
+      if (round_ == 1) {
+        const std::vector<Trial> alone = trials_without_other_faults(trials);
+        add_matrix_runs(trials);
+        trials.insert(trials.end(), alone.begin(), alone.end());
+      }
       if (round_ > last_plain_round) add_trials_without_faults(trials, seeds_per_fault);
     }
     ++round_;
@@ -157,11 +182,15 @@ class ModelPlan final : public Plan {
     // A message gets a random part of its delay, so it takes more seeds to come near the whole.
     const bool is_delay = fault == FaultId::late_reply || fault == FaultId::delayed_write;
     const bool meets_heartbeats = fault == FaultId::pause && renews(backend_);
-    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay           ? 5
-                                                     : meets_heartbeats ? 3
-                                                                        : 1);
-         ++i) {
+    std::uint64_t missing = seeds_per_fault * (is_delay ? 5 : meets_heartbeats ? 3 : 1);
+    const auto is_selected = [&](const Fault& one) {
+      const Condition condition = condition_of_fault(one, {fault, ""});
+      return condition.id == fault || selection_.has(condition);
+    };
+    for (std::uint64_t i = 0; missing > 0 && i < most_tries; ++i) {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
+      if (!std::ranges::all_of(run.faults, is_selected)) continue;
+      --missing;
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }
     if (fault == FaultId::pause || fault == FaultId::partition)
@@ -195,6 +224,7 @@ class ModelPlan final : public Plan {
     for (const auto& [name, was_possible] : was_possible_) {
       if (!was_possible) names.push_back(name + " (the settings rule it out)");
     }
+    names.insert(names.end(), unselected_pairs_.begin(), unselected_pairs_.end());
     names.emplace_back("an operator who deletes the lock");
     return names;
   }
@@ -230,6 +260,29 @@ class ModelPlan final : public Plan {
     }
   }
 
+  /// Replaces each trial of the round that has other faults too, so that --faults leaves as many.
+  /// The replacements have seeds of their own, and so do not change the later rounds.
+  std::vector<Trial> trials_without_other_faults(const std::vector<Trial>& round) {
+    constexpr std::uint64_t seed_offset = 1'000'000;
+    std::vector<Trial> trials;
+    for (std::size_t i = 0; i < injections_.size(); ++i) {
+      const auto own = std::span(round).subspan(i * seeds_per_fault, seeds_per_fault);
+      auto missing = std::ranges::count_if(own, other_fault_in);
+      for (std::uint64_t tries = 0; missing > 0 && tries < most_tries; ++tries) {
+        Trial trial = make({injections_[i]}, usual_, options_.base.seed + seed_offset + tries);
+        if (other_fault_in(trial) != nullptr) continue;
+        trials.push_back(std::move(trial));
+        --missing;
+      }
+      if (missing < std::ssize(own) || !selection_.has(injections_[i].condition)) continue;
+      if (const Condition& other = *other_fault_in(own.front()); !selection_.has(other)) {
+        unselected_pairs_.insert(std::string(injections_[i].condition.summary) + " together with " +
+                                 std::string(other.summary));
+      }
+    }
+    return trials;
+  }
+
   void add_matrix_runs(std::vector<Trial>& trials) const {
     std::vector<Injection> columns{{contention, nullptr, "0"}, {long_work_, nullptr, "W"}};
     columns.insert(columns.end(), injections_.begin(), injections_.end());
@@ -238,7 +291,7 @@ class ModelPlan final : public Plan {
       if (!run) continue;
       Trial trial = trial_of(*run, one.condition);
       // Clients with different leases are a condition that no word of --faults selects.
-      if (is_whole_test_ || trial.scenario.workload_settings.duration("odd_lease") == 0s)
+      if (selection_.is_all || trial.scenario.workload_settings.duration("odd_lease") == 0s)
         trials.push_back(std::move(trial));
     }
   }
@@ -249,6 +302,11 @@ class ModelPlan final : public Plan {
     const auto sets_clocks_apart = [](const Fault& one) {
       return one.kind == FaultKindId::clock_jump && one.when.step.empty();
     };
+    for (const Fault& fault : trial.scenario.faults) {
+      trial.fault_conditions.push_back(sets_clocks_apart(fault)
+                                           ? conditions::client_clock
+                                           : condition_of_fault(fault, condition));
+    }
     if (std::ranges::any_of(trial.scenario.faults, sets_clocks_apart))
       trial.conditions.push_back(conditions::client_clock);
     trial = with_implied_conditions(std::move(trial));
@@ -298,13 +356,21 @@ class ModelPlan final : public Plan {
   }
 
   Trial make(const std::vector<Injection>& injections, RunShape shape) {
+    return make(injections, std::move(shape), seed_++);
+  }
+
+  Trial make(const std::vector<Injection>& injections, RunShape shape, std::uint64_t seed) const {
     if (round_ <= last_plain_round) shape.lease = type_.lease;
     Trial trial;
     for (const Injection& injection : injections) {
       shape.aims.push_back(injection.aim);
       trial.conditions.push_back(injection.condition);
+      // Each injection appends its faults to those of the one before.
+      trial.scenario = scenario_with_shape(options_, shape, seed);
+      const std::span faults(trial.scenario.faults);
+      for (const Fault& fault : faults.subspan(trial.fault_conditions.size()))
+        trial.fault_conditions.push_back(condition_of_fault(fault, injection.condition));
     }
-    trial.scenario = scenario_with_shape(options_, shape, seed_++);
     // A fault that asks for long work must not exceed the given length.
     Settings& work = trial.scenario.workload_settings;
     if (is_given("work_max"))
@@ -343,10 +409,11 @@ class ModelPlan final : public Plan {
   RunShape usual_;
   LockType type_;
   std::uint64_t seed_;
-  const bool is_whole_test_;
+  const FaultSelection selection_;
   std::uint64_t round_ = 0;
   std::uint64_t events_of_probes_ = 0;
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
+  std::set<std::string> unselected_pairs_;    // of faults that are never tried alone
   bool stops_late_ = false;
   bool is_unaware_of_session_ = false;  // by design, and not by a defect
 };

@@ -104,6 +104,7 @@ std::vector<Trial> NarrowedPlan::selected(std::vector<Trial> trials) const {
     trial.is_silent |=
         !std::all_of(trial.conditions.begin(),
                      trial.conditions.end() - (trial.needs_long_work ? 1 : 0), is_selected);
+    trial.is_silent |= !std::ranges::all_of(trial.fault_conditions, is_selected);
     if (trial.is_probe || !trial.is_silent) kept.push_back(std::move(trial));
   }
   return kept;
