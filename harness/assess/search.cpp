@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
+#include "harness/assess/experiments/blame.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/stalls.hpp"
@@ -147,8 +148,14 @@ class Round {
     }
   }
 
-  std::function<Outcome(const Scenario&)> plain_run() const {
-    return [this](const Scenario& one) { return run_trial({one}, options_.bounds).outcome; };
+  void confirm(TrialResult& result, const Trial& trial, const TrialRun& made, std::size_t index) {
+    const auto run = [this](const Scenario& one) { return run_trial({one}, options_.bounds).outcome; };
+    if (result.symptom && stalls_without_faults(made.outcome, *result.symptom, run)) {
+      result.symptom.reset();
+      result.stall = stall_without_faults;
+    }
+    // A bug of the first round was reported before the check that its run repeats.
+    if (result.symptom && !is_first_ && options_.on_bug) report_fresh_bug(trial, made, index);
   }
 
   /// If a bug turns out to need no fault, the rest of the plan would only show it again.
@@ -175,17 +182,8 @@ class Round {
       if (!whole) return;
       TrialRun& made = *whole;
       TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
-      if (result.symptom &&
-          fails_by_long_work_alone(trial, *result.symptom, type_, options_.bounds))
-        result.symptom->id = name_of(FaultId::long_work);
-      if (type_.is_program && result.symptom && !trial.is_silent) {
-        if (stalls_without_faults(made.outcome, *result.symptom, plain_run())) {
-          result.symptom.reset();
-          result.stall = stall_without_faults;
-        } else if (!is_first_ && options_.on_bug) {
-          report_fresh_bug(trial, made, index);
-        }
-      }
+      assign_blame(result, trial, known_causes_, type_, options_.bounds);
+      if (type_.is_program && result.symptom && !trial.is_silent) confirm(result, trial, made, index);
       if (postpones && needs_control(trial, made, result)) lane.steps.push_back({control_of(made)});
       const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
                                    result.symptom->kind == FindingKind::bug;
@@ -253,6 +251,7 @@ class Round {
   const SearchOptions& options_;
   Findings& findings_;
   const bool is_first_ = findings_.runs == 0;
+  const KnownCauses known_causes_ = findings_.causes;  // of the earlier rounds
   LockType type_;
   std::mutex mutex_;
   std::deque<Lane> lanes_;

@@ -56,15 +56,4 @@ std::optional<InvariantResult> check_that_never_passes(
   return violated.front();
 }
 
-bool fails_by_long_work_alone(const Trial& trial, const Symptom& symptom, const LockType& type,
-                              const Bounds& bounds) {
-  const Condition& last = trial.conditions.back();
-  if (type.is_program || trial.saved || symptom.kind == FindingKind::bug ||
-      symptom.id == name_of(FaultId::long_work) || last.id != FaultId::long_work ||
-      last.stress == Stress::none)
-    return false;
-  const Trial control{.scenario = without_faults(trial.scenario, 1).front(), .conditions = {last}};
-  return classify(run_trial(control, bounds).outcome, control, type).has_value();
-}
-
 }  // namespace lockstep::assess

@@ -26,8 +26,4 @@ std::optional<InvariantResult> check_that_never_passes(
     const Outcome& failed, const std::set<std::string>& passed,
     const std::function<Outcome(const Scenario&)>& run);
 
-/// Whether a model's trial with a fault and long work has its risk without the fault too.
-bool fails_by_long_work_alone(const Trial& trial, const Symptom& symptom, const LockType& type,
-                              const Bounds& bounds);
-
 }  // namespace lockstep::assess

@@ -231,7 +231,10 @@ void Findings::add_tested(const Trial& trial, const TrialResult& result) {
 void Findings::add_failure(const Trial& trial, const TrialResult& result) {
   if (!result.symptom || is_due_to_pause(trial, *result.symptom)) return;
   const Symptom& symptom = *result.symptom;
-  const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
+  const Condition& cause =
+      result.cause ? result.cause->condition : condition_behind(symptom, trial);
+  if (result.cause) causes[{cause.summary, symptom.id}] |= result.cause->suffices;
+  const std::string fault(trial.saved ? "saved runs" : cause.summary);
   const auto [worst, is_first] = failures.try_emplace(fault, symptom);
   const bool is_worse = symptom.kind < worst->second.kind;
   if (is_first || is_worse ||

@@ -14,6 +14,15 @@
 
 namespace lockstep::assess {
 
+/// What a model's failure needs, as control runs have shown.
+struct Cause {
+  Condition condition;
+  bool suffices = false;  // The failure needs no other fault.
+};
+
+/// Cause::suffices, by Condition::summary and Symptom::id.
+using KnownCauses = std::map<std::pair<std::string_view, std::string>, bool>;
+
 /// What is kept of a trial's run.
 struct TrialResult {
   std::optional<Symptom> symptom{};
@@ -37,6 +46,7 @@ struct TrialResult {
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
   std::string stall{};  // see harness/assess/status/stalls.hpp
+  std::optional<Cause> cause{};
 };
 
 /// The result has no `run`.
@@ -64,6 +74,7 @@ struct Findings {
   std::map<std::string, Symptom> failures;  // the worst one, by Condition::summary
   /// The run of each entry of `failures`; null for a model.
   std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
+  KnownCauses causes;
   bool saw_contention = false;
   bool reached_limit = false;
   bool saw_timely_loss_notice = false;

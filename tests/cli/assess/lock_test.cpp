@@ -28,6 +28,15 @@ Words ids_of(const nlohmann::json& result, const std::string& kind) {
   return ids;
 }
 
+/// The faults whose row has this result.
+Words rows_with(const nlohmann::json& result, const std::string& kind) {
+  Words faults;
+  for (const nlohmann::json& row : result.at("results")) {
+    if (row.at("kind") == kind) faults.push_back(row.at("fault"));
+  }
+  return faults;
+}
+
 class TestCommand : public ScratchFolder {
  protected:
   std::string checks_with(const std::string& fields) const {
@@ -73,6 +82,23 @@ TEST_F(TestCommand, SLOW_APartitionIsNotBlamedForALeaseThatLongWorkOutlasts) {
   EXPECT_THAT(ids_of(run_json(test_of({"redis-setpx"})), "risk"),
               testing::AllOf(Contains("long-work"), Not(Contains("partition"))));
   EXPECT_THAT(ids_of(run_json(test_of({"redis-watchdog"})), "risk"), Contains("partition"));
+}
+
+TEST_F(TestCommand, SLOW_AFaultIsNotBlamedForTheBugOfAnotherFaultInItsRun) {
+  const nlohmann::json result = run_json({"test", "redis-setnx", "--budget", "15s"});
+  EXPECT_THAT(rows_with(result, "bug"), Contains("client-crash"));
+  EXPECT_THAT(
+      rows_with(result, "pass"),
+      testing::IsSupersetOf({"pause", "clock-drift", "server-clock-jump", "client-clock-jump"}));
+}
+
+TEST_F(TestCommand, AFaultIsNotBlamedForTheLongWorkThatComesWithIt) {
+  const auto result = run_json({"test", "redis-setpx", "--quick", "--faults", "partition"});
+  EXPECT_THAT(rows_with(result, "risk"), ElementsAre("long-work"));
+}
+
+TEST_F(TestCommand, ALockWithoutALeaseToleratesPauses) {
+  EXPECT_EQ(run_json({"test", "redis-setnx", "--quick", "--faults", "pause"}).at("status"), "pass");
 }
 
 TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {

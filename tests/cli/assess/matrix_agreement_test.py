@@ -22,6 +22,12 @@ def lockstep(*arguments):
     return subprocess.run([sys.argv[1], *arguments], capture_output=True, text=True).stdout
 
 
+def fails_without(fault, results):
+    """The matrix makes no control runs, and two of its faults come with long work."""
+    loads = ["contention", "long-work"] if fault in ("partition", "clock-drift") else ["contention"]
+    return any(results.get(load, {"kind": "pass"})["kind"] != "pass" for load in loads)
+
+
 def differences_of(lock):
     """A quick test ends at a bug, so only the faults that it has reached are compared."""
     test = json.loads(lockstep("test", lock, "--quick", "--json", "-j1"))
@@ -35,7 +41,7 @@ def differences_of(lock):
                if set(cell["observed"]) & set("VvbL")}
     for fault in sorted({FAULTS[code] for code in columns}):
         result = results.get(fault, {"kind": "pass"})
-        if fault in failing and result["kind"] == "pass":
+        if fault in failing and result["kind"] == "pass" and not fails_without(fault, results):
             yield f"{lock} {fault} matrix"
         elif fault not in failing and result["kind"] == "risk" and result["id"] == fault:
             yield f"{lock} {fault} test"
