@@ -49,7 +49,8 @@ std::vector<std::string> replaced_servers(const Scenario& scenario) {
 }
 
 std::vector<Gap> gaps_of_search(const assess::Plan& plan, const assess::Findings& findings,
-                                const TestJob& job, const assess::SearchScope& scope) {
+                                const TestJob& job, assess::SearchScope scope) {
+  scope.parts = assess::parts_of(job.options.base, findings.evidence);
   std::vector<Gap> gaps = assess::untested_parts(plan, findings, scope);
   std::optional<Gap> missing = assess::missing_evidence(findings, scope);
   if (!missing) return gaps;

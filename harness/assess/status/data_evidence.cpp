@@ -118,6 +118,8 @@ void TestEvidence::add(const TestEvidence& other) {
   has_changed_checked_data |= other.has_changed_checked_data;
   has_invariants |= other.has_invariants;
   has_visible_store |= other.has_visible_store;
+  protocols.insert(other.protocols.begin(), other.protocols.end());
+  has_linked_servers |= other.has_linked_servers;
 }
 
 TestEvidence evidence_of(const Record& record) {
@@ -139,10 +141,15 @@ TestEvidence evidence_of(const Record& record) {
   for (const Event& event : log.events) {
     if (!log.is_from_application(event)) continue;
     note_unreadable(event, record, evidence);
+    evidence.protocols.insert(event.protocol);
     has_requests = true;
     if (!evidence.has_changed_checked_data && event.sent >= begin)
       evidence.has_changed_checked_data = changes_checked_data(event, checks);
   }
+  evidence.has_linked_servers =
+      std::ranges::any_of(log.connections, [](const ObservedConnection& one) {
+        return one.origin == ObservedConnection::Origin::server && one.client != one.server;
+      });
   const auto is_beyond_answer = [](const PointVisit& visit) {
     return visit.kind != PointVisit::Kind::answer;
   };

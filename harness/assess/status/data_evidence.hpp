@@ -19,6 +19,8 @@ struct TestEvidence {
   bool has_visible_store = false;
   std::set<std::string> unreadable{};  // noun phrases for the requests whose effect is unknown
   std::string unreadable_lock_command{};
+  std::set<Protocol> protocols{};   // that the programs used
+  bool has_linked_servers = false;  // One server connected to another.
 
   void add(const TestEvidence& other);
 };

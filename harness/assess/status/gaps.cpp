@@ -240,7 +240,9 @@ std::vector<std::string> untested_faults(const Plan& plan, const Findings& findi
     names.emplace_back("the faults that --faults leaves out");
   } else if (plan.is_complete() || !scope.is_program) {
     for (const Condition& fault : conditions::of_each_fault) {
-      if (!is_planned(fault, findings) && !plan.rules_out(fault)) names.emplace_back(fault.summary);
+      if (could_apply(fault.id, scope.parts) && !is_planned(fault, findings) &&
+          !plan.rules_out(fault))
+        names.emplace_back(fault.summary);
     }
   }
   return names;

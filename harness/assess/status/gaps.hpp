@@ -8,6 +8,7 @@
 
 #include "core/gap.hpp"
 #include "harness/assess/plan/plan.hpp"
+#include "harness/assess/status/applicable_faults.hpp"
 #include "harness/assess/status/findings.hpp"
 
 namespace lockstep::assess {
@@ -34,6 +35,7 @@ struct SearchScope {
   /// The comparison with serial orders has run, and was the test's only check.
   bool relies_on_comparison = false;
   std::vector<std::string> omissions{};  // of the target's configuration, as noun phrases
+  TargetParts parts{};
 };
 
 /// The first reason why the search allows no pass. Later reasons would mostly follow from it.

@@ -101,6 +101,12 @@ TEST_F(TestCommand, ALockWithoutALeaseToleratesPauses) {
   EXPECT_EQ(run_json({"test", "redis-setnx", "--quick", "--faults", "pause"}).at("status"), "pass");
 }
 
+TEST_F(TestCommand, OnlyFaultsThatCouldApplyAreListedAsNotTested) {
+  const Words untested = run_json({"test", "pg-xact", "--quick"}).at("not_tested");
+  EXPECT_THAT(untested, testing::IsSupersetOf({"failed SQL statements", "server pauses"}));
+  EXPECT_THAT(untested, Each(Not(testing::AnyOf("Redis errors", "membership changes"))));
+}
+
 TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {
   lockstep_with(test_of({"redis-setpx-del", "-o", path("out")}));
   EXPECT_THAT(lockstep_with({"explain", path("out")}).out,
