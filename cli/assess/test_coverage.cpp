@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "backends/backend.hpp"
 #include "cli/assess/dry_run.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
@@ -108,7 +109,10 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
     if (condition.id != FaultId::contention) report.faults.emplace(condition.summary);
   }
   report.blocked_by_crash = findings.blocked;
-  if (type.lease_is_known) report.lease = type.lease;
+  // Without a lease, the setting of that name is only the time scale of the faults.
+  const Claims& claims = find_backend(job.options.base.lock)->claims;
+  report.has_no_lease = !type.is_program && (!claims.expires || claims.held_by_connection);
+  if (type.lease_is_known && !report.has_no_lease) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
   if (!findings.excused_error.empty()) {
     report.warnings.push_back("the program exited with an error under " + findings.excused_error);

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 
 #include "backends/backend.hpp"
 #include "cli/assess/dry_run.hpp"
+#include "cli/assess/same_work.hpp"
 #include "cli/assess/saved_findings.hpp"
 #include "cli/assess/test_files.hpp"
 #include "cli/check/output.hpp"
@@ -150,28 +152,50 @@ TestResults test_one(const TestJob& job, const VerbContext& context) {
   return results;
 }
 
-Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const VerbContext& context) {
+/// Prints and saves the result of one of several targets.
+Checked<void> add_result(const TestJob& job, const FinishedTest& finished,
+                         const VerbContext& context, TestResults& results) {
   Terminal& terminal = context.terminal;
+  const std::string& output = job.request.output;
+  if (!context.json && !terminal.quiet)
+    terminal.out << test_output(finished, output, context) << "\n" << std::flush;
+  results.reports.push_back(finished.report);
+  const bool was_interrupted =
+      finished.code == ExitCode::interrupted || results.code == ExitCode::interrupted;
+  results.code = was_interrupted ? ExitCode::interrupted : worse(results.code, finished.code);
+  if (output.empty()) return {};
+  return write_output(output, test_files(finished, output), terminal);
+}
+
+Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const std::string& output,
+                                  const VerbContext& context) {
   TestResults results;
+  // The margins of compared locks are final only when all of them have been tested.
+  const bool compares = compares_models(jobs);
+  std::vector<FinishedTest> waiting;
+  std::vector<std::string> directories;
   for (const TestJob& job : jobs) {
-    const FinishedTest finished = test_target(job, context);
-    const std::string& output = job.request.output;
-    if (!context.json && !terminal.quiet)
-      terminal.out << test_output(finished, output, context) << "\n" << std::flush;
-    if (!output.empty()) {
-      const Checked<void> ok = write_output(output, test_files(finished, output), terminal);
+    directories.push_back(directory_name_for(job, directories.size()));
+    waiting.push_back(test_target(job, context));
+    const bool is_last = waiting.back().code == ExitCode::interrupted || &job == &jobs.back();
+    if (compares && !is_last) continue;
+    if (compares) measure_with_same_work(jobs, waiting);
+    for (const FinishedTest& finished : std::exchange(waiting, {})) {
+      const Checked<void> ok = add_result(jobs[results.reports.size()], finished, context, results);
       if (!ok) return complain(ok.error());
     }
-    results.reports.push_back(finished.report);
-    const bool was_interrupted = finished.code == ExitCode::interrupted;
-    results.code = was_interrupted ? finished.code : worse(results.code, finished.code);
-    if (was_interrupted) break;
+    if (is_last) break;
   }
   reports::TextOptions text = text_options(context, false);
   text.exit_code = static_cast<int>(results.code);
   results.files = {{"test.json", tests_json(results.reports)}};
-  terminal.out << (context.json ? results.files.front().content : tests_text(results.reports, text))
-               << std::flush;
+  if (!output.empty()) {
+    results.files.push_back({"index.html", tests_page(results.reports, directories)});
+    text.report = path_in(output, "index.html");
+  }
+  context.terminal.out << (context.json ? results.files.front().content
+                                        : tests_text(results.reports, text))
+                       << std::flush;
   return results;
 }
 
@@ -197,7 +221,7 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
 
   Checked<TestResults> results = jobs->size() == 1
                                      ? Checked<TestResults>(test_one(jobs->front(), context))
-                                     : test_several(*jobs, context);
+                                     : test_several(*jobs, request.output, context);
   if (!results) return complain(results.error());
   if (context.verbose && !context.terminal.quiet) print_copies(context.terminal.err);
   const reports::CheckSuite suite = suite_of_all(results->reports);

@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <span>
+#include <set>
 
 #include "formats/syntax/json_writer.hpp"
 #include "reports/text/diagnosis_text.hpp"
@@ -28,14 +28,34 @@ std::string result_word(const TestReport& report, const std::optional<FaultResul
   return finding != nullptr && finding->accepted ? "accepted" : "RISK";
 }
 
+/// The margin that the cell of a comparison shows; null if it shows none.
+const Margin* shown_margin(const TestReport& report, FaultId fault) {
+  const TestFinding* const finding = finding_named(report, name_of(fault));
+  const bool is_shown = finding != nullptr && finding->margin && finding->margin->safe > 0 &&
+                        finding->margin->lease == 0s;
+  return is_shown ? &*finding->margin : nullptr;
+}
+
+std::string work_cell(const std::vector<TestReport>& reports, FaultId fault) {
+  std::set<Duration> lengths;
+  for (const TestReport& report : reports) {
+    if (const Margin* const margin = shown_margin(report, fault)) lengths.insert(margin->work);
+  }
+  if (lengths.size() > 1) return "differs";
+  return lengths.empty() || *lengths.begin() == 0s ? "" : format_rounded(*lengths.begin());
+}
+
+bool states_work(const std::vector<TestReport>& reports) {
+  return std::ranges::any_of(
+      fault_table, [&](const FaultType& fault) { return !work_cell(reports, fault.id).empty(); });
+}
+
 std::string comparison_cell(const TestReport& report, FaultId fault) {
   const auto result = report.results.find(fault);
   if (result == report.results.end()) return "not tested";
   std::string word = result_word(report, result->second);
-  const TestFinding* const finding = finding_named(report, name_of(fault));
-  if (finding != nullptr && finding->margin && finding->margin->safe > 0 &&
-      finding->margin->lease == 0s)
-    return word + " > " + size_text(*scale_of(finding->id), finding->margin->safe);
+  if (const Margin* const margin = shown_margin(report, fault))
+    return word + " > " + size_text(*scale_of(name_of(fault)), margin->safe);
   if (fault == FaultId::client_crash && word == "PASS" && report.blocked_by_crash)
     return "blocks " + format_rounded(*report.blocked_by_crash);
   return word;
@@ -105,38 +125,56 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
          "\n" + rows;
 }
 
-std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style) {
-  constexpr std::size_t targets_per_table = 3;
-  constexpr std::size_t width = 20;
-  std::string text;
-  for (std::size_t first = 0; first < reports.size(); first += targets_per_table) {
-    const auto part =
-        std::span(reports).subspan(first, std::min(targets_per_table, reports.size() - first));
-    const auto row = [&](std::string_view label, const auto& cell_of) {
-      std::string line = padded(label, fault_column);
-      for (const TestReport& one : part)
-        line += padded(cell_of(one), &one == &part.back() ? 0 : width);
-      return line;
+std::vector<std::vector<std::string>> comparison_rows(const std::vector<TestReport>& reports) {
+  std::vector<std::vector<std::string>> rows;
+  const bool has_work = states_work(reports);
+  const auto add_row = [&](std::string_view label, const auto& cell_of, const std::string& work) {
+    std::vector<std::string>& row = rows.emplace_back(1, std::string(label));
+    for (const TestReport& one : reports) row.push_back(cell_of(one));
+    if (has_work) row.push_back(work);
+  };
+  const auto lease_of = [](const TestReport& one) -> std::string {
+    return one.lease ? format_rounded(*one.lease) : one.has_no_lease ? "none" : "not known";
+  };
+  add_row("Fault", [](const TestReport& one) { return printable(one.subject); }, "Work");
+  add_row("(lease)", lease_of, "");
+  const std::size_t headings = rows.size();
+  for (const FaultType& fault : fault_table) {
+    const auto cell = [&](const TestReport& one) { return comparison_cell(one, fault.id); };
+    const auto says_more = [&](const TestReport& one) {
+      return one.results.contains(fault.id) && cell(one) != "PASS";
     };
-    std::string rows;
-    for (const FaultType& fault : fault_table) {
-      const auto cell = [&](const TestReport& one) { return comparison_cell(one, fault.id); };
-      const auto says_more = [&](const TestReport& one) {
-        return one.results.contains(fault.id) && cell(one) != "PASS";
-      };
-      if (std::ranges::any_of(part, says_more)) rows += row(fault.name, cell) + "\n";
-    }
-    if (rows.empty()) continue;
-    text += style.bold(row("Fault", [](const TestReport& one) {
-      return shortened(printable(one.subject), width - 2);
-    })) + "\n";
-    text += row("(lease)", [](const TestReport& one) {
-      return one.lease ? format_rounded(*one.lease) : "not known";
-    });
-    text += "\n" + rows + "\n";
+    if (std::ranges::any_of(reports, says_more))
+      add_row(fault.name, cell, work_cell(reports, fault.id));
   }
-  return text.empty() ? ""
-                      : text + "A size after > is the margin, which holds for the tested runs.\n\n";
+  if (rows.size() == headings) rows.clear();
+  return rows;
+}
+
+std::string comparison_legend(const std::vector<TestReport>& reports) {
+  const std::string text = "A size after > is the margin, which holds for the tested runs.";
+  if (!states_work(reports)) return text;
+  return text + "\nWork is the length of each hold in the runs that measured a row's margins.";
+}
+
+std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style) {
+  constexpr std::size_t longest_cell = 32;
+  const std::vector<std::vector<std::string>> rows = comparison_rows(reports);
+  if (rows.empty()) return "";
+  std::vector<std::size_t> widths(rows.front().size());
+  for (const std::vector<std::string>& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i)
+      widths[i] = std::max(widths[i], std::min(columns(row[i]), longest_cell) + 2);
+  }
+  std::string text;
+  for (const std::vector<std::string>& row : rows) {
+    std::string line;
+    for (std::size_t i = 0; i < row.size(); ++i)
+      line += padded(shortened(row[i], longest_cell), widths[i]);
+    line.erase(line.find_last_not_of(' ') + 1);
+    text += (text.empty() ? style.bold(line) : line) + "\n";
+  }
+  return text + "\n" + comparison_legend(reports) + "\n\n";
 }
 
 std::string accept_entry(const TestFinding& finding) {

@@ -18,7 +18,11 @@ std::string blocked_text(const TestReport& report);
 
 /// A row for each fault that has a risk or a margin; empty if there is none.
 std::string margin_table(const TestReport& report, const AnsiStyle& style);
-/// A row for each fault that fails or has a margin for any target, and a column for each target.
+/// A heading, the leases, and a row for each fault that fails or has a margin for any target. Each
+/// target has a column, and the last one has the work if any margin states it. Empty without rows.
+std::vector<std::vector<std::string>> comparison_rows(const std::vector<TestReport>& reports);
+/// Says how to read those rows.
+std::string comparison_legend(const std::vector<TestReport>& reports);
 std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style);
 
 /// What accepts the risk with most of its margin: a line for [accept], and a value for --accept.

@@ -108,4 +108,32 @@ std::string test_page(const TestReport& report) {
                       {"warnings", report.warnings}});
 }
 
+std::string tests_page(const std::vector<TestReport>& reports,
+                       const std::vector<std::string>& directories) {
+  std::vector<TemplateData> targets;
+  for (std::size_t i = 0; i < reports.size(); ++i) {
+    targets.push_back({{"subject", printable(reports[i].subject)},
+                       {"directory", directories.at(i)},
+                       {"status_html", status_badge(status_of(reports[i]))},
+                       {"summary", printable(summary_of(reports[i]))}});
+  }
+  std::vector<std::string> headings;
+  std::vector<TemplateData> rows;
+  for (const std::vector<std::string>& row : comparison_rows(reports)) {
+    if (headings.empty()) {
+      headings = row;
+    } else {
+      rows.push_back({{"label", row.front()}, {"cells", std::vector(row.begin() + 1, row.end())}});
+    }
+  }
+  const std::string title = "Test of " + counted(reports.size(), "target");
+  return render_page(embedded::tests_html, title, PagePolicy::nothing,
+                     {{"heading", title},
+                      {"targets", targets},
+                      {"has_table", !rows.empty()},
+                      {"headings", headings},
+                      {"rows", rows},
+                      {"legend", comparison_legend(reports)}});
+}
+
 }  // namespace lockstep::reports

@@ -84,6 +84,7 @@ struct TestReport {
   std::uint64_t skipped_trials = 0;  // by a limit, or because no rival could be arranged
   ResultsByFault results{};
   std::optional<Duration> blocked_by_crash{};
+  bool has_no_lease = false;  // Otherwise an empty `lease` is one that is not known.
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes
@@ -131,6 +132,9 @@ std::string test_page(const TestReport& report);
 /// The results of several targets, as a table and as one JSON object.
 std::string tests_text(const std::vector<TestReport>& reports, const TextOptions& options);
 std::string tests_json(const std::vector<TestReport>& reports);
+/// The same table as a page. It links to the page of each target, in the directory with its index.
+std::string tests_page(const std::vector<TestReport>& reports,
+                       const std::vector<std::string>& directories);
 /// One case for each finding, for JUnit, SARIF and Markdown.
 CheckSuite test_suite(const TestReport& report);
 

@@ -274,6 +274,7 @@ std::string tests_text(const std::vector<TestReport>& reports, const TextOptions
     text += labelled(label_of_status(status, style),
                      fmt::format("{}: {}", report.subject, summary_of(report)), label_width);
   }
+  if (options.detail != Detail::headline) text += reproduce_lines(options);
   return text +
          fmt::format("{} (exit {}): {} of {} passed\n", label_of_status(status_of(reports), style),
                      options.exit_code.value_or(0), passed, counted(reports.size(), "target"));

@@ -104,5 +104,28 @@ TEST_F(Margins, SLOW_SeveralTargetsAppearSideBySide) {
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));
 }
 
+TEST_F(Margins, ComparedLocksGetTheSameWork) {
+  const nlohmann::json tests = run_json({"test", "redis-setpx", "raft-lock", "--quick", "--faults",
+                                         "clock-drift,partition", "--accept", "risks"})
+                                   .at("tests");
+  std::vector<std::int64_t> work;
+  for (const nlohmann::json& test : tests) {
+    for (const nlohmann::json& finding : test.at("findings")) {
+      if (finding.at("id") == "clock-drift") work.push_back(finding.at("margin").at("work_ns"));
+    }
+  }
+  EXPECT_THAT(work, testing::ElementsAre(Duration(9s).count(), Duration(9s).count()));
+}
+
+TEST_F(Margins, AnyNumberOfLocksShareOneTableThatIsAlsoSaved) {
+  const Ran ran = lockstep_with({"test", "redis-setnx", "redis-setpx", "pg-xact", "redis-watchdog",
+                                 "--quick", "--faults", "pause", "-o", path("out")});
+  EXPECT_THAT(ran.out, testing::ContainsRegex("lease. +none +10 s +none +[0-9]+ s\n"
+                                              "pause +PASS +RISK > [^\n]* s +[0-9]+ s\n"));
+  EXPECT_THAT(content(path("out/index.html")),
+              testing::AllOf(HasSubstr("href=\"4-redis-watchdog/index.html\""),
+                             HasSubstr("<td>RISK &gt; ")));
+}
+
 }  // namespace
 }  // namespace lockstep
