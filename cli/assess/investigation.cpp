@@ -58,7 +58,8 @@ void Investigation::shrink() {
               .kind = symptom.kind,
               .accepted = reason.has_value(),
               .seed = found_.trial.scenario.seed,
-              .reason = reason.value_or("")};
+              .reason = reason.value_or(""),
+              .complexity = found_.complexity};
   if (!type_.is_program) return;
   std::tie(finding_.found_after, finding_.found_after_cpu) =
       context_.progress.time_to(found_.symptom);

@@ -60,6 +60,7 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.field("reproduce", finding.reproduce);
   json.field("reason", finding.reason).field("saved", finding.saved);
   json.field("rejected_a_write", finding.rejected_a_write);
+  json.field("complexity", finding.complexity);
   write_margin(json, finding);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
   if (finding.found_after_cpu) json.field("found_after_cpu_ms", *finding.found_after_cpu / 1ms);

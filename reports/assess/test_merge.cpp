@@ -30,7 +30,8 @@ TestFinding finding_in(const nlohmann::json& json) {
                       .seed = json.at("seed"),
                       .reproduce = json.at("reproduce"),
                       .reason = json.value("reason", ""),
-                      .rejected_a_write = json.value("rejected_a_write", false)};
+                      .rejected_a_write = json.value("rejected_a_write", false),
+                      .complexity = json.value("complexity", std::uint64_t{0})};
   const nlohmann::json margin = json.value("margin", nlohmann::json());
   if (!margin.is_null() && scale_of(finding.id) != nullptr) {
     finding.margin = {margin.at("safe").get<std::int64_t>(),

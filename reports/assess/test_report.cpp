@@ -40,9 +40,9 @@ std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool
   sort_stably_by(order, [&](std::size_t index) {
     const TestFinding& one = findings[index];
     const bool is_bug = one.kind == FindingKind::bug;
-    // The first bug names the result, so it must be one that damages data if there is any. Whoever
-    // tests a cluster asks about its failover first.
-    return std::tuple(one.kind, one.accepted, !lacks_margin(one),
+    // The first bug names the result, so it is the simplest, and of those one that damages data.
+    // Whoever tests a cluster asks about its failover first.
+    return std::tuple(one.kind, one.accepted, !lacks_margin(one), one.complexity,
                       is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
                       one.id != not_serializable_risk,
                       !is_cluster || one.id != name_of(FaultId::failover),

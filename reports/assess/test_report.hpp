@@ -33,7 +33,8 @@ struct TestFinding {
   std::string saved{};            // the directory that keeps it for later tests
   bool rejected_a_write = false;  // while two clients held the lock
   std::optional<Margin> margin{};
-  std::int64_t relied_on = 0;  // the margin that its acceptance states; zero if it states none
+  std::int64_t relied_on = 0;    // the margin that its acceptance states; zero if it states none
+  std::uint64_t complexity = 0;  // ranks the bugs of a model; the simplest comes first
 };
 
 /// The worst failure in the runs with one kind of fault.

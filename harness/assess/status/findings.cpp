@@ -128,6 +128,22 @@ bool is_due_to_pause(const Trial& trial, const Symptom& symptom) {
          symptom.id == name_of(FaultId::pause);
 }
 
+/// Ranks a model's trial by how much a reader must follow: no fault, then a crashed client, then
+/// one other fault, then combinations.
+std::uint64_t complexity_of(const Trial& trial) {
+  enum Complexity : std::uint8_t { none, work, own_story, crash, published_story, one_fault };
+  if (trial.saved) return trial.reports_risks ? own_story : published_story;
+  const FaultId main = trial.conditions.front().id;
+  const auto is_other = [main](const Condition& one) { return one.id != main; };
+  const bool is_mixed = !trial.reports_risks || std::ranges::any_of(trial.conditions, is_other) ||
+                        std::ranges::any_of(trial.fault_conditions, is_other);
+  const std::uint64_t rank = main == FaultId::contention     ? none
+                             : main == FaultId::long_work    ? work
+                             : main == FaultId::client_crash ? crash
+                                                             : one_fault;
+  return is_mixed ? one_fault + 1 + rank : rank;
+}
+
 bool is_better_example(const Trial& trial, const Symptom& symptom, const Finding& known) {
   // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
   if (symptom.kind == known.symptom.kind &&
@@ -151,6 +167,8 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
                                                         : has_competition_for_data(outcome.record);
   result.is_contended = result.is_contended || had_rival_attempt(outcome.record);
+  if (!type.is_program && result.symptom && result.symptom->kind == FindingKind::bug)
+    result.complexity = complexity_of(trial);
   result.reached_limit = has_reached_limit(outcome.record);
   result.has_timely_loss_notice = type.is_program && has_timely_loss_notice(outcome.record);
   const bool has_tested_lease = type.is_program || outcome.record.grant_timeout == type.lease;
@@ -251,8 +269,10 @@ void Findings::add_finding(const Trial& trial, const TrialResult& result) {
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
     return same_sort && finding.symptom.id == symptom.id;
   });
-  if (known == list.end()) known = list.insert(known, {symptom, trial, result.run});
-  if (is_better_example(trial, symptom, *known)) *known = {symptom, trial, result.run, known->runs};
+  const bool is_new = known == list.end();
+  if (is_new) known = list.emplace(known);
+  if (is_new || result.complexity < known->complexity || is_better_example(trial, symptom, *known))
+    *known = {symptom, trial, result.run, known->runs, false, result.complexity};
   ++known->runs;
   has_bug_without_fault |= symptom.kind == FindingKind::bug && result.run && !trial.saved &&
                            result.run->outcome.record.faults.empty();

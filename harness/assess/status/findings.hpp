@@ -47,6 +47,7 @@ struct TrialResult {
   std::shared_ptr<const TrialRun> run{};
   std::string stall{};  // see harness/assess/status/stalls.hpp
   std::optional<Cause> cause{};
+  std::uint64_t complexity = 0;  // of a model's trial with a bug; the simplest has zero
 };
 
 /// The result has no `run`.
@@ -58,6 +59,7 @@ struct Finding {
   std::shared_ptr<const TrialRun> run{};  // of that trial; null for a model
   std::uint64_t runs = 0;                 // that showed this finding
   bool rejected_a_write = false;          // in one of them
+  std::uint64_t complexity = 0;           // of its trial
 };
 
 struct Findings {

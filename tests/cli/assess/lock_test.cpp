@@ -107,6 +107,14 @@ TEST_F(TestCommand, OnlyFaultsThatCouldApplyAreListedAsNotTested) {
   EXPECT_THAT(untested, Each(Not(testing::AnyOf("Redis errors", "membership changes"))));
 }
 
+TEST_F(TestCommand, SLOW_TheBugWithTheSimplestFailureComesFirst) {
+  const nlohmann::json result =
+      run_json({"test", "redis-setnx", "--budget", "15s", "-o", path("out")});
+  EXPECT_THAT(ids_of(result, "bug"), ElementsAre("deadlock", "foreign-release"));
+  EXPECT_THAT(content(path("out/finding.deadlock.toml")),
+              testing::AllOf(HasSubstr("kind = \"crash\""), HasSubstr("\"self\"")));
+}
+
 TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {
   lockstep_with(test_of({"redis-setpx-del", "-o", path("out")}));
   EXPECT_THAT(lockstep_with({"explain", path("out")}).out,
