@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
@@ -9,6 +10,7 @@
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/layout.hpp"
 #include "cli/input/fault_names.hpp"
+#include "core/sorting.hpp"
 #include "core/suggest.hpp"
 #include "formats/text/shell_word.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -28,6 +30,14 @@ std::string matching_libraries(const Backend& lock, const std::string& typed) {
     libraries.push_back(fmt::format("{}, {} ({})", one.library, one.versions, one.place));
   }
   return fmt::format("{}", fmt::join(libraries, "; "));
+}
+
+/// The locks of a library with that name come first, and then the shortest names that contain it.
+std::pair<int, std::ptrdiff_t> rank_of_match(const Backend& lock, const std::string& typed) {
+  const auto is_named = [&](const Retold& one) { return catalog::mentions(one.library, typed); };
+  if (std::ranges::any_of(lock.retells, is_named)) return {0, 0};
+  if (catalog::mentions(lock.name, typed)) return {1, std::ranges::count(lock.name, '-')};
+  return {2, 0};
 }
 
 std::set<std::filesystem::path> files_in_directory(const std::string& directory) {
@@ -76,6 +86,8 @@ tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& type
   const std::string near = did_you_mean(typed, known);
   if (rows.empty() && !near.empty()) return wrong_usage(std::move(what), {}, near);
   rows.insert(rows.end(), others.begin(), others.end());
+  sort_stably_by(
+      rows, [&](const help::Term& row) { return rank_of_match(*find_backend(row.name), typed); });
   if (rows.empty())
     return wrong_usage(std::move(what), {},
                        "run 'lockstep list locks', or load your own lock with --plugin");

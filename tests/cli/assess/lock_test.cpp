@@ -115,6 +115,10 @@ TEST_F(TestCommand, SLOW_TheBugWithTheSimplestFailureComesFirst) {
               testing::AllOf(HasSubstr("kind = \"crash\""), HasSubstr("\"self\"")));
 }
 
+TEST_F(TestCommand, APartOfANameSuggestsTheShortestLockWithIt) {
+  EXPECT_THAT(lockstep_with({"test", "setnx"}).err, HasSubstr("'lockstep test redis-setnx'"));
+}
+
 TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {
   lockstep_with(test_of({"redis-setpx-del", "-o", path("out")}));
   EXPECT_THAT(lockstep_with({"explain", path("out")}).out,
