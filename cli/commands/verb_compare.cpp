@@ -24,6 +24,11 @@ Checked<DrawOptions> side(const ScenarioRequest& common, const std::string& word
   return options;
 }
 
+/// A scenario may have faults of its own.
+bool injects_nothing(const DrawOptions& options) {
+  return options.faults.empty() && draw(options, options.base.seed).faults.empty();
+}
+
 std::string shares(const Pairs& pairs) {
   if (pairs.total() == 0) return "no seed is conclusive for both";
   const Difference difference = difference_of(pairs);
@@ -157,6 +162,8 @@ Checked<ExitCode> compare_two(const CompareRequest& request, VerbContext context
                                     [&](std::uint64_t seed) { return draw(*b, seed); }, options);
   context.terminal.out << (context.json ? json_of(request, result, options.first_seed)
                                         : told(request, result, options.first_seed));
+  if (!context.json && injects_nothing(*a) && injects_nothing(*b))
+    context.terminal.out << "no faults were injected; add --faults default, or name some\n";
   return code_of(result);
 }
 

@@ -27,6 +27,14 @@ TEST_F(TestOptions, SLOW_FaultsLimitWhatIsTriedAndReported) {
   EXPECT_THAT(field_of_each(paused.at("findings"), "id"), ElementsAre("pause"));
 }
 
+TEST_F(TestOptions, AComparisonWithoutFaultsSaysSo) {
+  std::vector<std::string> words{"compare", "redis-setpx", "pg-xact", "--runs", "2"};
+  const std::string without = lockstep_with(words).out;
+  EXPECT_THAT(without, HasSubstr("no faults were injected; add --faults default"));
+  words.insert(words.end(), {"--faults", "default"});
+  EXPECT_EQ(lockstep_with(words).code, ExitCode::met);
+}
+
 TEST_F(TestOptions, AFaultWithoutATrialIsNoPass) {
   const auto result = run_json({"test", "redlock", "--quick", "--faults", "sql-error"});
   EXPECT_EQ(result.at("status"), "unknown");
