@@ -16,6 +16,7 @@
 #include "core/sqlite_event.hpp"
 #include "core/violation.hpp"
 #include "core/without_digits.hpp"
+#include "core/without_ids.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/plan.hpp"
@@ -29,6 +30,7 @@
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/text/answer.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep {
 namespace {
@@ -187,6 +189,32 @@ TextLines request_lines(const EventLog& log, bool of_application) {
   return requests.lines();
 }
 
+/// The locks that the programs reported, and then those that their requests show.
+TextLines lock_lines(const Record& record) {
+  struct Holds {
+    std::uint64_t count = 0;
+    std::set<std::string> clients;
+    Duration longest{};
+  };
+  std::map<std::string, Holds> locks;
+  for (const Belief& hold : record.beliefs) {
+    if (origin_of(hold, record) != HoldOrigin::reported) continue;
+    Holds& holds = locks[without_ids(hold.lock)];
+    ++holds.count;
+    holds.clients.insert(record.processes.at(static_cast<std::size_t>(hold.process)));
+    holds.longest = std::max(holds.longest, std::min(hold.to, record.ended_at) - hold.from);
+  }
+  TextLines lines;
+  for (const auto& [lock, holds] : locks) {
+    lines.push_back(fmt::format(
+        "{} (reported): {} by {}, the longest {}", reports::shortened(lock, longest_dry_quote),
+        reports::counted(holds.count, "hold"), reports::counted(holds.clients.size(), "client"),
+        reports::format_rounded(holds.longest)));
+  }
+  lines.insert(lines.end(), record.application.inferred.begin(), record.application.inferred.end());
+  return lines;
+}
+
 TextLines invariant_lines(const ApplicationLog& application) {
   TextLines lines;
   for (const InvariantResult& one : application.invariants) {
@@ -326,7 +354,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
       {"errors", "Errors", error_lines(outcome, log)},
       {"load", "Load", load_lines(application, log)},
       {"statements", "Statements", request_lines(log, true)},
-      {"locks", "Locks", application.inferred},
+      {"locks", "Locks", lock_lines(outcome.record)},
       {"invariants", "Invariants", invariant_lines(application)},
       {"warnings", "Warnings", warning_lines(outcome, log)},
       {"not_used", "Not used", omissions_of(outcome.scenario)},

@@ -36,6 +36,10 @@ class Case(unittest.TestCase):
 
 
 class Answer(Case):
+    def test_a_dry_run_lists_the_reported_locks(self):
+        test = self.start_test(PYTHON + "semaphore.py 2 5", "--dry-run", "--json")
+        self.assertRegex(json.load(test.stdout)["locks"][0], r"reported.: \d+ holds by \d+ clients")
+
     def test_a_bug_and_its_cause_come_before_the_search_ends(self):
         test = self.start_test(PYTHON + "semaphore.py 2 5", "--json")
         lines = (line for line in test.stderr if line.startswith("BUG"))
