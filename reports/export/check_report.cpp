@@ -81,8 +81,21 @@ std::string junit_body(const CheckCase& one) {
   std::string body;
   for (const std::string& line : detail_lines(one))
     body += (body.empty() ? "" : "\n") + in_xml(line);
-  for (const std::string& step : one.steps) body += "\n  " + in_xml(step);
+  for (std::size_t i = 0; i < one.steps.size(); ++i) {
+    body += "\n  " + in_xml(one.steps[i]);
+    if (i >= one.step_lines.size() || one.step_lines[i].file.empty()) continue;
+    const SourceLine& code = one.step_lines[i];
+    body += fmt::format("\n    at {}:{}", in_xml(code.file), code.line);
+    if (!code.text.empty()) body += ": " + in_xml(code.text);
+  }
   return body;
+}
+
+/// The attributes by which a CI server links a failed <testcase> to its code.
+std::string junit_place(const CheckCase& one) {
+  if (one.failure.empty() || one.file.empty()) return "";
+  const std::string file = fmt::format(" file=\"{}\"", in_xml(one.file));
+  return one.line > 0 ? file + fmt::format(" line=\"{}\"", one.line) : file;
 }
 
 /// The cause, the fix and the events of a failure, which are too long for a cell of the table.
@@ -213,6 +226,7 @@ std::string junit_xml(const CheckSuite& suite) {
   for (const CheckCase& one : suite.cases) {
     xml += fmt::format("  <testcase name=\"{}\" classname=\"{}\" time=\"{}\"", in_xml(one.name),
                        in_xml(suite.name), seconds(one.wall));
+    xml += junit_place(one);
     const std::string result = junit_result(one);
     xml += result.empty() ? "/>\n" : ">\n    " + result + "\n  </testcase>\n";
   }

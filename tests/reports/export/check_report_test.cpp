@@ -24,6 +24,18 @@ TEST(CheckReport, JUnitIsWellFormed) {
   EXPECT_THAT(xml, testing::HasSubstr("<property name=\"seed\" value=\"7\"/>"));
 }
 
+TEST(CheckReport, AJUnitFailurePointsToItsSourceLines) {
+  Diagnosis diagnosis;
+  StoryStep& step = diagnosis.evidence.emplace_back();
+  step.mark = "lost update";
+  step.detail.code = {.file = "shop.py", .line = 20, .text = "if sold < seats:"};
+  CheckCase one{"bad", "broken"};
+  add_evidence(one, diagnosis);
+  EXPECT_THAT(junit_xml({"s", "1", {one}}),
+              testing::AllOf(testing::HasSubstr(R"( file="shop.py" line="20">)"),
+                             testing::HasSubstr("at shop.py:20: if sold &lt; seats:")));
+}
+
 TEST(CheckReport, JUnitEscapesCharactersThatXmlForbids) {
   const CheckSuite odd{"s", "1", {{"bad", "a\xef\xbf\xbe b\xef\xbf\xbf c\x01"}}};
   EXPECT_THAT(junit_xml(odd), testing::HasSubstr(R"(a\ufffe b\uffff c\x01)"));
