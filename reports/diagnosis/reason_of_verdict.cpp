@@ -302,7 +302,10 @@ Reason find_reason(const Outcome& outcome, const Failure& failure) {
     reason = program_reason(outcome, failure, std::move(reason));
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
-  if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) {
+  // Peers that grant the lock to each other would also issue the tokens, and with the same flaw.
+  const Record& record = outcome.record;
+  if (!has_fix && failure.incident && !record.cluster.groups.empty() &&
+      record.cluster.group_of(client_name(record, failure.incident->second->process)) == nullptr) {
     reason.fix_kind = FixKind::fencing;
   }
   quote_server_lines(outcome.record, failure, reason);
