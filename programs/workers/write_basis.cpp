@@ -35,9 +35,31 @@ std::vector<StaleWrite> stale_by_if_match(Accesses accesses) {
   return stale;
 }
 
+/// Whether each write directly follows a read, and adds the same increment to it.
+bool newest_read_explains_each_write(Accesses accesses) {
+  std::set<std::uint64_t> increments;
+  const auto first_read = std::ranges::find(accesses, false, &ObservedAccess::write);
+  for (auto i = static_cast<std::size_t>(first_read - accesses.begin()); i < accesses.size(); ++i) {
+    if (!accesses[i].write) continue;
+    if (accesses[i - 1].write) return false;
+    increments.insert(difference(accesses[i].value, accesses[i - 1].value));
+  }
+  return increments.size() == 1;
+}
+
+/// Whether the write directly follows a read in its own hold, while its thread last read in
+/// another.
+bool has_changed_thread(Accesses accesses, std::size_t write, std::size_t read_of_thread) {
+  const std::uint64_t hold = accesses[write].hold;
+  const ObservedAccess& before = accesses[write - 1];
+  return hold != 0 && !before.write && before.hold == hold && accesses[read_of_thread].hold != hold;
+}
+
 /// The writes that overwrote another thread's, if several threads write and each write directly
-/// follows a read by its own thread. Other programs may pass values between threads.
+/// follows a read by its own thread. Other programs may pass values between threads, and Go moves
+/// a goroutine from one thread to another.
 std::vector<StaleWrite> stale_by_thread(Accesses accesses) {
+  if (newest_read_explains_each_write(accesses)) return {};
   std::vector<StaleWrite> stale;
   std::map<std::uint64_t, std::size_t> unused_reads;  // by thread
   std::optional<std::size_t> last_write;
@@ -50,6 +72,7 @@ std::vector<StaleWrite> stale_by_thread(Accesses accesses) {
     const bool sets_initial_value = unused_reads.empty() && !last_write;
     const auto read = unused_reads.extract(access.thread);
     if (!read && !sets_initial_value) return {};
+    if (read && has_changed_thread(accesses, i, read.mapped())) return {};
     if (!read || !access.applied) continue;
     if (last_write && *last_write > read.mapped()) stale.push_back({i, read.mapped()});
     last_write = i;

@@ -8,8 +8,8 @@
 namespace lockstep::workers {
 namespace {
 
-/// Plays reads ("r"), writes ("w5"), writes of another process ("x5") and new holds ("|"). Returns
-/// "lost", "unclear" or "fine".
+/// Plays reads ("r"), writes ("w5"), writes of another process ("x5") and new holds ("|"). After
+/// "t2", thread 2 sends the requests. Returns "lost", "unclear" or "fine".
 std::string outcome_of(const std::string& setup) {
   std::vector<ObservedAccess> accesses;
   ObservedAccess stored{.hold = 1};
@@ -20,9 +20,16 @@ std::string outcome_of(const std::string& setup) {
       ++stored.hold;
       continue;
     }
+    if (word[0] == 't') {
+      stored.thread = std::stoull(word.substr(1));
+      continue;
+    }
     if (word != "r") stored.value = std::stoll(word.substr(1));
     if (word == "r") accesses.push_back(stored);
-    if (word[0] == 'w') accesses.push_back({true, stored.value, seen, stored.hold});
+    if (word[0] == 'w') {
+      accesses.push_back({true, stored.value, seen, stored.hold});
+      accesses.back().thread = stored.thread;
+    }
     if (word != "r") ++stored.version;
     if (word[0] != 'x') seen = stored.version;
   }
@@ -42,6 +49,18 @@ TEST(WriteBasis, AccusesNoSingleThread) {
         "r r w1 | r r w0 | r r w1", "r r w1 | r r w2 | w0"}) {
     EXPECT_EQ(outcome_of(setup), "fine") << setup;
   }
+}
+
+TEST(WriteBasis, AccusesNoTaskThatMovesBetweenThreads) {
+  for (const char* setup : {"t1 r t2 r | r w1 r t1 w2", "t1 r t2 r w1 r t1 w2",
+                            "t1 r t2 r | r w7 r t1 w9", "t1 r r | t2 r w1 | r r t1 w2"}) {
+    EXPECT_EQ(outcome_of(setup), "fine") << setup;
+  }
+}
+
+TEST(WriteBasis, FindsThreadsThatOverwriteEachOtherWithDifferentIncrements) {
+  for (const char* setup : {"t1 r t2 r w5 t1 w7", "t1 r | t2 r w5 t1 w7", "t1 r t2 r w5 r t1 w7"})
+    EXPECT_EQ(outcome_of(setup), "lost") << setup;
 }
 
 TEST(WriteBasis, FindsUpdatesThatInterleave) {
