@@ -79,6 +79,14 @@ class PreconditionCheck {
     };
     if (rivalry.is_about_reported_hold && std::ranges::any_of(record_.beliefs, is_rival_hold))
       return true;
+    // A call that waits for a file lock becomes an event only when it returns.
+    const auto is_blocked_rival = [&](const PointVisit& visit) {
+      return visit.client != client && visit.kind == PointVisit::Kind::file_call &&
+             visit.at >= from && visit.at <= to && visit.event &&
+             !log_.events[*visit.event].locks.empty();
+    };
+    if (rivalry.is_about_reported_hold && std::ranges::any_of(log_.visits, is_blocked_rival))
+      return true;
     // A rival that works for its whole period without reaching the data was kept out.
     const bool had_time = rivalry.is_about_reported_hold || to - from >= rivalry.period;
     return std::ranges::any_of(requests_, [&](const Event* event) {

@@ -47,6 +47,33 @@ TEST(Preconditions, ARivalThatWorkedForItsWholePeriodWasKeptOut) {
   EXPECT_TRUE(could_fail("gc-pause", conditions::short_pause, {"app-2", "hits", 3s}, 1s));
 }
 
+TEST(Preconditions, ARivalThatBeginsToWaitForAFileLockDuringAPauseWasKeptOut) {
+  const Fault fault{"gc-pause", {"self"}, {.step = "point: any"}, 2s};
+  Trial trial{
+      .scenario = {},
+      .attempts = {
+          {.main = {fault}, .condition = conditions::short_pause, .rivalry = {.data = {"sum"}}}}};
+  trial.attempts.front().rivalry.is_about_reported_hold = true;
+  for (const Duration asks : {3s, 5s}) {
+    const auto log = std::make_shared<EventLog>();
+    log->events.push_back({.protocol = Protocol::file,
+                           .locks = {{.lock = "job.lock"}},
+                           .client = "app-2",
+                           .sent = WorldTime(6s)});
+    PointVisit& visit = log->visits.emplace_back();
+    visit = {.point = "", .kind = PointVisit::Kind::file_call, .client = "app-2"};
+    visit.at = WorldTime(asks);
+    visit.event = 0;
+    TrialRun run{{}, {true}, {0}};
+    run.outcome.scenario.faults = {fault};
+    Record& record = run.outcome.record;
+    record.faults = {{0, fault.kind, {"app-1"}, "", WorldTime(2s), WorldTime(4s)}};
+    record.healed_at = record.ended_at = WorldTime(20s);
+    record.events = log;
+    EXPECT_EQ(preconditions_met(trial, run).at(0), asks == 3s);
+  }
+}
+
 TEST(Preconditions, ACrashNeedsALaterUseOfTheDataByAnyClient) {
   EXPECT_TRUE(could_fail("crash", conditions::client_crash, {"app-1", "sum", 9s}));
   EXPECT_FALSE(could_fail("crash", conditions::client_crash, {"app-2", "sum", 1s}));
