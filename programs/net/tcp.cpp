@@ -140,7 +140,9 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
   if (!to_itself && is_loopback(socket.own.ip)) return EINVAL;
   socket.peer = peer;
   bind_automatically(socket, peer);
-  if (host != hosts.end() && host->codec) socket.codec = host->codec(kernel_.env());
+  const NodeId target = to_itself ? node_behind_localhost(peer) : host->node;
+  const auto server = std::ranges::find(hosts, target, &Host::node);
+  if (server != hosts.end() && server->codec) socket.codec = server->codec(kernel_.env());
   if (!blocks) {  // it must not be writable before it is connected: a small buffer is filled
     socket.connecting = Descriptor(::fcntl(own.number(), F_DUPFD_CLOEXEC, 0));
     set_buffer(own.number(), 0);
@@ -148,7 +150,6 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     while (::send(own.number(), filler, sizeof filler, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
     }
   }
-  const NodeId target = to_itself ? node_behind_localhost(peer) : host->node;
   if (target != kernel_.env().id()) kernel_.start().on_contact();
   if (const auto& tap = kernel_.shared_run().tap) {
     socket.tap = tap(kernel_.env(), {target, {peer.port, socket.own.port}});

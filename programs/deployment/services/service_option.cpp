@@ -17,6 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr std::uint16_t default_port_of_redis = 6379;
+
 /// The node name for a server: "redis" for "/usr/bin/redis-server".
 std::string name_of_server_program(const std::string& program) {
   std::string name = program.substr(program.rfind('/') + 1);
@@ -137,6 +139,7 @@ NodeGroup service_of_option(const std::string& text, const std::string& director
 NodeGroup service_of_worker(const std::string& text) {
   NodeGroup service = independent_servers(replace_released_script(text), "");
   service.is_simulated = names_redis_servers(text);
+  if (service.is_simulated) service.access.port = default_port_of_redis;
   service.is_verbatim = !service.command.empty();
   return service;
 }

@@ -42,6 +42,15 @@ TEST_F(ProgramsOnRedis, AnUnsupportedCommandEndsTheRunAndTheSuggestedServiceRuns
   EXPECT_EQ(exclusion(run_on(service, script)), Status::holds);
 }
 
+TEST_F(ProgramsOnRedis, TheDefaultPortOfLocalhostLeadsToTheSimulatedRedis) {
+  scenario.clients = 1;
+  const Outcome outcome = run_on("redis", R"sh(
+for host in localhost 127.0.0.1 ::1; do redis-cli -h $host INCR n; done
+redis-cli -p 6380 INCR n
+[ "$(r GET n)" = 3 ] && holds && releases)sh");
+  EXPECT_EQ(outcome.record.beliefs.size(), 1u);
+}
+
 TEST_F(ProgramsOnRedis, AScriptCannotCatchAnUnsupportedCommand) {
   scenario.clients = 1;
   const Outcome outcome =
