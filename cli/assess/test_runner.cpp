@@ -19,6 +19,7 @@
 #include "harness/assess/search.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
+#include "programs/workers/slow_runs.hpp"
 
 namespace lockstep {
 namespace {
@@ -285,6 +286,8 @@ class TestRun {
   std::atomic<bool> lacks_control_ = false;
   InterruptScope interrupt_;
   TestProgress progress_;
+  workers::SlowRunListener slow_runs_{
+      [this](const std::string& note) { progress_.announce("note: " + note); }};
   InvestigationContext context_{job_,
                                 *plan_,
                                 progress_,

@@ -13,6 +13,7 @@
 #include "cli/verbs.hpp"
 #include "core/violation.hpp"
 #include "harness/search/default_faults.hpp"
+#include "programs/workers/slow_runs.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/export/outcome_json.hpp"
@@ -102,8 +103,11 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const bool keep = !request.output.empty();
   // Tracing costs little beside real programs, and much less than running them again for it.
   const bool traces = keep || !exports->empty() || reports::uses_real_programs(scenario);
-  TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   Terminal& terminal = context.terminal;
+  const workers::SlowRunListener slow_runs([&terminal](const std::string& note) {
+    if (!terminal.quiet) terminal.err << "note: " << reports::printable(note) << "\n";
+  });
+  TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
   prepare_diagnosis(timed.outcome, saved, bounds_of(request.scenario));
   focus_on_required(timed.outcome, *required);

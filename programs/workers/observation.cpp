@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 #include "core/cut.hpp"
 #include "core/point.hpp"
@@ -34,6 +35,8 @@ void WorkerCluster::record_events() {
   events_.role_of = [this](NodeId node) { return role_of(node); };
   events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
   programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
+    if (end.peer != env.id()) last_connects_[env.id()] = now();
+    slow_run_.on_activity(now());
     return watch_points(env, end, events_.tap(env, end));
   };
   programs_.on_call_failure = [this](Env& env, CallFailure failure, const auto& done) {
@@ -161,6 +164,35 @@ void WorkerCluster::watch_shared_files() {
     if (!points_ || !points_->is_part_of_sqlite(call)) events_.add(env, std::move(call));
     if (counts) host_->reached(env, command_step);
   };
+}
+
+/// During a fault, or while somebody holds a lock, a correct program may retry without a pause.
+void WorkerCluster::watch_for_loop(const programs::Line& line,
+                                   const protocols::OutputLine& output) {
+  const Record& record = host_->record;
+  const bool is_held = std::ranges::any_of(std::views::reverse(record.beliefs),
+                                           [](const Belief& hold) { return hold.to == never; });
+  if (!clients_.contains(line.env.id()) || !record.faults.empty() || is_held) return;
+  const std::string loop = loops_[line.env.id()].on_line(
+      output, {.had_contact = [&](WorldTime since) { return had_contact(line.env, since); },
+               .is_before_first_hold = !runs_deployment(host_->scenario) &&
+                                       record.beliefs.empty() && record.resource.empty()});
+  if (loop.empty()) return;
+  // The reason quotes the line, so the run needs no note.
+  slow_run_.mask = std::exchange(slow_run_, {}).mask;
+  programs_.give_up(line.env.name() + " " + loop);
+  world_->stop();
+}
+
+/// The log has lines and file calls only in some runs of a scenario, so those must not count here.
+bool WorkerCluster::had_contact(const Env& client, WorldTime since) const {
+  const auto connect = last_connects_.find(client.id());
+  if (connect != last_connects_.end() && connect->second > since) return true;
+  if (programs_.activity_of(client.id()).last_shared_file_call > since) return true;
+  return std::ranges::any_of(std::views::reverse(events_.log().events), [&](const Event& event) {
+    return event.connection && event.sent > since &&
+           (event.client == client.name() || event.server == client.name());
+  });
 }
 
 void WorkerCluster::complete_record(Record& record, EventLog& log) {

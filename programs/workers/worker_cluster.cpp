@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/cancellation.hpp"
 #include "core/cut.hpp"
 #include "core/holders.hpp"
 #include "core/order.hpp"
@@ -92,11 +93,15 @@ void WorkerCluster::arrive(Host host) {
   if (host_->inspection != nullptr) read_stacks(*host_->inspection);
   programs_.on_line = [this](const programs::Line& line) {
     add_to_log(line);
+    slow_run_.on_line(line.env.name(), line.text, now());
     handle_line(line);
   };
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
+    loops_[env.id()].on_process_end();
+    slow_run_.on_activity(now());
   };
+  slow_run_.mask = [this](const std::string& text) { return mask_.in_text(text); };
   introduce_services();
   for (const Place& place : host_->resources) {
     programs_.add_host({place.name, place.node, [this](Env& client) {
@@ -250,6 +255,7 @@ void WorkerCluster::handle_line(const programs::Line& line) {
   }
   if (!messages.empty()) return;
   tails_[node].add(output);
+  watch_for_loop(line, output);
   for (const auto kind : {ProtocolMessage::Kind::holds, ProtocolMessage::Kind::releases}) {
     if (!has_session || lookalikes_.contains(kind) || !protocols::resembles(line.text, kind))
       continue;
@@ -265,6 +271,7 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
   kinds_seen_.insert(message.kind);
   if (message.kind == ProtocolMessage::Kind::holds) {
     last_holds_line_ = now();
+    loops_.clear();
     starvation_.uses_inferred_locks = false;
   }
   const std::vector<OpenHold> holds = client.session->open_holds();
@@ -347,6 +354,7 @@ bool WorkerCluster::has_unserved_waiter() const {
 }
 
 void WorkerCluster::leave(Record& record) {
+  if (CancellationScope::is_cancelled() || !undecided().empty()) slow_run_.on_cut_short(now());
   resource_.settle(record);
   const locks::LockKeys keys = lock_keys();
   const WorldTime healed = record.healed_at;

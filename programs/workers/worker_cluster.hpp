@@ -22,6 +22,8 @@
 #include "programs/workers/resource_log.hpp"
 #include "programs/workers/rival_supply.hpp"
 #include "programs/workers/secret_mask.hpp"
+#include "programs/workers/slow_runs.hpp"
+#include "programs/workers/tight_loops.hpp"
 #include "programs/workers/worker_session.hpp"
 #include "sim/world.hpp"
 
@@ -142,6 +144,9 @@ class WorkerCluster : public Guests {
   std::unique_ptr<programs::Tap> watch_points(Env& env, const programs::ConnectionEnd& end,
                                               std::unique_ptr<programs::Tap> tap);
   void watch_shared_files();
+  /// Ends the run if this line shows that a client fails in a tight loop.
+  void watch_for_loop(const programs::Line& line, const protocols::OutputLine& output);
+  bool had_contact(const Env& client, WorldTime since) const;
   WorkerSession* session_of(NodeId client) const;
   std::vector<locks::UnfinishedClient> unfinished_clients() const;
   locks::LockKeys lock_keys() const;
@@ -169,6 +174,9 @@ class WorkerCluster : public Guests {
   locks::RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;
+  std::map<NodeId, TightLoopCheck> loops_;
+  std::map<NodeId, WorldTime> last_connects_;  // to or from another node
+  SlowRunWatch slow_run_;
   CpuTimeWatch cpu_times_;
   std::optional<Duration> start_date_;
   std::vector<std::uint64_t> abandoned_;              // holds of programs that ended
