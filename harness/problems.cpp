@@ -10,6 +10,7 @@
 #include "backends/limits.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "core/shared_disk.hpp"
 #include "core/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "nemesis/roles.hpp"
@@ -211,7 +212,10 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
                                       did_you_mean(fault.kind, names_in(all_fault_kinds())))});
     return;
   }
-  const std::string harmless = harmless_to(scenario, fault.kind);
+  // The shared directory exists with any service.
+  const std::string harmless = shared_disk::is_detail(fault.detail)
+                                   ? harmless_to(scenario.lock, fault.kind)
+                                   : harmless_to(scenario, fault.kind);
   if (!harmless.empty()) out.push_back({where + ".kind", harmless});
   if (fault.targets.size() < kind->targets_min || fault.targets.size() > kind->targets_max) {
     out.push_back({where + ".targets",

@@ -5,6 +5,7 @@
 
 #include "programs/kernel/kernel.hpp"
 #include "programs/syscalls/paths.hpp"
+#include "programs/syscalls/sync.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -14,6 +15,7 @@ std::optional<Reply> create_entry(Kernel& kernel, Thread& thread, const FileName
   if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, name);
   Location entry = locate(kernel, thread, name);
   if (kernel.must_wait_for(thread, entry)) return std::nullopt;
+  if (creation_fails(kernel, entry)) return failed(ENOSPC);
   watch_creation(kernel, std::move(entry));
   return by_kernel;
 }
@@ -23,6 +25,7 @@ std::optional<Reply> link_entry(Kernel& kernel, Thread& thread, const FileName& 
   const auto entry = std::make_shared<Location>(locate(kernel, thread, name));
   if (kernel.must_wait_for(thread, *entry)) return std::nullopt;
   if (entry->exists() || !entry->is_writable()) return by_kernel;
+  if (creation_fails(kernel, *entry)) return failed(ENOSPC);
   kernel.after_call([&kernel, now = kernel.now(), entry] {
     entry->refresh();
     if (entry->exists()) kernel.files().on_linked(*entry, now);

@@ -8,6 +8,7 @@
 #include "programs/files/system_files.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/syscalls/paths.hpp"
+#include "programs/syscalls/sync.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -121,6 +122,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   if (request.has(O_TRUNC) && !request.is_exclusive() && file.is(S_IFREG) && file.is_writable()) {
     kernel.files().before_rewrite(file, kernel.now());
   }
+  if (request.has(O_CREAT) && creation_fails(kernel, file)) return failed(ENOSPC);
   if (request.has(O_CREAT)) watch_creation(kernel, std::move(file));
   return by_kernel;
 }

@@ -7,14 +7,31 @@
 
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/memory_map.hpp"
+#include "sim/interceptor.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::programs {
+namespace {
+
+int shared_disk_error(Kernel& kernel, const Location& file, sim::SharedDiskUse use) {
+  if (file.storage != Storage::shared) return 0;
+  for (const auto& interceptor : kernel.node().world().interceptors()) {
+    const int error = interceptor->on_shared_disk(kernel.node(), use);
+    if (error == 0) continue;
+    kernel.shared_run().on_disk_error();
+    return error;
+  }
+  return 0;
+}
+
+}  // namespace
 
 Task<void> await_disk(Kernel& kernel) {
   (void)co_await kernel.env().disk().sync("real-programs");
 }
 
 bool sync_fails(Kernel& kernel, const Location& file) {
+  if (shared_disk_error(kernel, file, sim::SharedDiskUse::sync) != 0) return true;
   const bool fails =
       kernel.node().program_trouble().failing_syncs > 0 && file.storage == Storage::disk;
   if (fails) kernel.shared_run().on_disk_error();
@@ -26,6 +43,16 @@ bool growth_fails(Kernel& kernel, const Location& file) {
       kernel.node().program_trouble().full_disks > 0 && file.storage == Storage::disk;
   if (fails) kernel.shared_run().on_disk_error();
   return fails;
+}
+
+bool creation_fails(Kernel& kernel, const Location& entry) {
+  return !entry.exists() && entry.base &&
+         shared_disk_error(kernel, entry, sim::SharedDiskUse::create) != 0;
+}
+
+int shared_write_error(Kernel& kernel, const Location& file, bool extends) {
+  return shared_disk_error(kernel, file,
+                           extends ? sim::SharedDiskUse::extend : sim::SharedDiskUse::overwrite);
 }
 
 namespace calls {

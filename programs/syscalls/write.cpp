@@ -92,8 +92,9 @@ Reply write_file(Kernel& kernel, const WriteRequest& request, const Location& fi
     offset = request.offset ? *request.offset
                             : static_cast<std::uint64_t>(::lseek(file.base.number(), 0, SEEK_CUR));
   }
-  if (offset + request.size() > file.status.stx_size && growth_fails(kernel, file))
-    return failed(ENOSPC);
+  const bool extends = offset + request.size() > file.status.stx_size;
+  if (extends && growth_fails(kernel, file)) return failed(ENOSPC);
+  if (const int error = shared_write_error(kernel, file, extends)) return failed(error);
   kernel.files().before_write(file, offset, request.size(), kernel.now());
   return by_kernel;
 }

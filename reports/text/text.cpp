@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "core/events.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/program_settings.hpp"
 #include "core/resource_alias.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
@@ -37,10 +39,20 @@ std::string faults_text(const Scenario& scenario) {
 }
 
 /// A fault that was never injected has tested nothing.
+/// A disk error that no call got has tested nothing.
+bool has_had_effect(const FaultSpan& fault, const Record& record) {
+  if (fault.kind != FaultKindId::disk_error || !record.events) return true;
+  const std::set<WorldTime>& calls = record.events->failed_disk_calls;
+  return calls.lower_bound(fault.from) != calls.upper_bound(fault.to);
+}
+
 std::string injected_faults_text(const Outcome& outcome) {
   Scenario injected;
   for (std::size_t i = 0; i < outcome.scenario.faults.size(); ++i) {
-    if (std::ranges::count(outcome.record.faults, i, &FaultSpan::fault) == 0) continue;
+    const auto is_tested = [&](const FaultSpan& span) {
+      return span.fault == i && has_had_effect(span, outcome.record);
+    };
+    if (std::ranges::none_of(outcome.record.faults, is_tested)) continue;
     injected.faults.push_back(outcome.scenario.faults[i]);
   }
   return faults_text(injected);
@@ -235,6 +247,11 @@ class RunText {
     if (answer_ != Answer::pass) return out;
     const std::vector<std::string> checks = untested_properties(outcome_.verdicts);
     std::string untested = outcome_.scenario.faults.empty() ? "any fault" : "other faults";
+    const auto has_effect = [this](const auto& one) {
+      return has_had_effect(one, outcome_.record);
+    };
+    if (!std::ranges::all_of(outcome_.record.faults, has_effect))
+      untested = "a disk-error that no call got, " + untested;
     untested += ", other seeds" + (checks.empty() ? "" : ", and these checks: " + listed(checks));
     return out +
            field("Tested", fmt::format("{}, {}, {}", clients_text(outcome_.scenario),

@@ -5,6 +5,7 @@
 
 #include "core/program_settings.hpp"
 #include "core/redis_fault.hpp"
+#include "core/shared_disk.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -123,6 +124,16 @@ PointFaults sql_timeouts(const Point& point, const Profile&, const Scenario&) {
 PointFaults http_errors(const Point& point, const Profile&, const Scenario& scenario) {
   if (point.protocol != Protocol::http || !calls_a_server(point, scenario)) return {};
   return once_and_twice(on_self("http-error"), point.changes && point.recurs);
+}
+
+/// Each error lasts for the call and for a sync after it, but too briefly for a lease to expire.
+PointFaults disk_errors(const Point& point, const Profile& profile, const Scenario&) {
+  const auto error = [](std::string_view detail) {
+    return on_self("disk-error", 20ms, std::string(detail));
+  };
+  if (!profile.has_holds || (!point.creates_file && !point.writes_file)) return {};
+  if (point.creates_file) return {error(shared_disk::full)};
+  return {error(shared_disk::full), error(shared_disk::writes), error(shared_disk::syncs)};
 }
 
 /// The errors last until after the release, which they then hit.
@@ -347,6 +358,7 @@ const PointRule all_point_rules[] = {
     {conditions::client_crash, Rank::not_for_clusters, crashes_in_slow_broadcasts},
     {conditions::sql_error, Rank::not_for_clusters, sql_errors, true},
     {conditions::http_error, Rank::not_for_clusters, http_errors, true},
+    {conditions::disk_error.with(Stress::failed_call), Rank::not_for_clusters, disk_errors, true},
     {conditions::sigterm, Rank::on_request_for_clusters, deploys},
     {conditions::redis_error, Rank::not_for_clusters, redis_errors},
     {conditions::release_race, Rank::not_for_clusters, release_races},

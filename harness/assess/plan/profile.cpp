@@ -7,6 +7,7 @@
 #include "core/holders.hpp"
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
+#include "core/shared_disk.hpp"
 #include "harness/assess/plan/rivals.hpp"
 #include "harness/assess/plan/symmetry.hpp"
 #include "harness/assess/status/exposure.hpp"
@@ -102,6 +103,12 @@ void describe_request(Point& point, const Event& event) {
       event.locks.empty() && std::ranges::any_of(event.accesses, [](const auto& one) {
         return one.kind == Access::overwrite || one.kind == Access::remove;
       });
+  if (event.protocol == Protocol::file) {
+    point.creates_file |=
+        std::ranges::count(event.accesses, Access::create, &DataAccess::kind) > 0 ||
+        event.shape.find("|O_CREAT") != std::string::npos;
+    point.writes_file |= shared_disk::is_write(event.name);
+  }
   point.is_in_transaction |= event.transaction && *event.transaction != event.index;
   point.ends_something |= event.action == Event::Action::commit ||
                           event.action == Event::Action::rollback ||

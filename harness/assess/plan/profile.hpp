@@ -33,6 +33,8 @@ struct Point {
   bool is_in_transaction = false;
   bool ends_something = false;  // a transaction or a hold
   bool renews = false;
+  bool creates_file = false;  // or a directory or a link, if it does not exist
+  bool writes_file = false;
   Rivalry rivalry{};
   bool is_mirrored = false;          // The same point at an identical server stands for it.
   bool is_tested_elsewhere = false;  // in the runs of another group of loads

@@ -27,7 +27,7 @@ constexpr FaultRow program_faults[] = {
     {"slow-disk", conditions::slow_commits, conditions::slow_commits},
     {"duplicate", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
     {"reorder", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
-    {"disk-error", conditions::disk_error, conditions::disk_error},
+    {"disk-error", conditions::disk_error.with(Stress::failed_call), conditions::disk_error},
     {"membership", conditions::membership_change, conditions::membership_change},
     {"connection-reset", conditions::connection_reset, conditions::connection_reset},
     {"release-race", conditions::release_race, conditions::release_race},

@@ -53,6 +53,7 @@ enum class Mechanism : std::uint8_t {
   shared_grant,
   not_atomic,
   skipped_queue,
+  write_failed,
   // A grant ended early.
   expired,
   taken_over,

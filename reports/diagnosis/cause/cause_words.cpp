@@ -112,6 +112,12 @@ constexpr MechanismWords mechanism_words[] = {
      "ahead in the queue {lock}",
      "List the queue again after waking, and take the lock only if your entry is the first.",
      Assumption::granted_first},
+    {Mechanism::write_failed, "write-failed",
+     "{holder}'s write to {lock} failed with {error}, but it acted as the holder anyway",
+     "Check the result of each call that creates or writes the lock file. If one fails, remove "
+     "what "
+     "was written, and stay out of the critical section.",
+     Assumption::granted_first},
     {Mechanism::expired, "expired", "{holder}'s {lease} lease on {lock} expired during its work",
      "", Assumption::work_fits_the_lease},
     {Mechanism::taken_over, "taken-over",

@@ -239,6 +239,38 @@ bool explain_minority(const Investigation& run, const Belief& hold, const Unit& 
   return true;
 }
 
+/// A fault failed the holder's last attempt at a call on a shared file, on its way to the hold or
+/// during it. The rival then used the same file.
+bool explain_failed_write(const Investigation& run, const Belief& hold, const Belief& rival,
+                          const Unit& holder, Cause& cause) {
+  const std::deque<Event>& events = run.log().events;
+  const WorldTime overlap = std::max(hold.from, rival.from);
+  const std::string rival_name = client_name(run.record(), rival.process);
+  if (run.blame.suspect_between({}, overlap, name_of(FaultKindId::disk_error)) == nullptr)
+    return false;
+  std::set<std::string_view> later_calls;
+  for (const Event& event : std::views::reverse(events)) {
+    if (event.protocol != Protocol::file || event.client != holder.node || event.sent > overlap)
+      continue;
+    if (!later_calls.insert(event.shape).second || !event.result.is_error() ||
+        !run.log().failed_disk_calls.contains(event.sent) || !leads_to_hold(run, event, hold))
+      continue;
+    const std::string& file = event.accesses.front().object;
+    const auto is_use_by_rival = [&](const Event& one) {
+      return one.protocol == Protocol::file && one.client == rival_name && one.sent <= overlap &&
+             std::ranges::count(one.accesses, file, &DataAccess::object) > 0;
+    };
+    if (std::ranges::none_of(events, is_use_by_rival)) continue;
+    cause.mechanism = Mechanism::write_failed;
+    cause.holder = &holder;
+    cause.facts.insert_or_assign("lock", file);
+    cause.facts.insert_or_assign("error", event.result.code);
+    cause.marks[&event] = "fails";
+    return true;
+  }
+  return false;
+}
+
 /// The thread or node of a reported hold ended the grant behind it.
 bool explain_own_release(const Investigation& run, const Incident& incident, Cause& cause) {
   const Belief& hold = *incident.first;
@@ -285,6 +317,16 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   if (explain_own_release(run, incident, cause) || explain_minority(run, second, *b, cause) ||
       explain_minority(run, first, *a, cause))
     return cause;
+  if (explain_failed_write(run, first, second, *a, cause)) {
+    // The rival may have removed the incomplete file.
+    Cause removal = cause;
+    if (explain_foreign_write(run, first, second.from, *a, removal)) {
+      cause.marks = std::move(removal.marks);
+      cause.units = std::move(removal.units);
+    }
+    return cause;
+  }
+  if (explain_failed_write(run, second, first, *b, cause)) return cause;
   // A simulated service knows how it ended a grant, but not what a client's own protocol means.
   const std::optional<Assumption> assumed = recorded.assumption;
   const bool is_recorded =

@@ -4,6 +4,7 @@
 #include "core/fault_kinds.hpp"
 #include "core/program_settings.hpp"
 #include "harness/assess/plan/narrowed_plan.hpp"
+#include "harness/assess/plan/point_rules.hpp"
 #include "harness/assess/plan/point_trials.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
@@ -105,6 +106,28 @@ TEST(ProgramPlan, InterruptsAHolderInEveryWay) {
         conditions::server_restart, conditions::server_clock, conditions::client_clock,
         conditions::long_work})
     EXPECT_THAT(statements_hit(trials, condition), Contains("GET sum")) << condition.summary;
+}
+
+std::vector<std::string> details_at(const Point& point, const Condition& condition) {
+  Profile profile{.type = {}, .has_holds = true};
+  profile.type.is_program = true;
+  std::vector<std::string> details;
+  for (const PointRule& rule : point_rules()) {
+    if (!rule.condition.covers(condition)) continue;
+    for (const PointFault& one : rule.faults_at(point, profile, FakeApplication::scenario()))
+      details.push_back(one.fault.detail);
+  }
+  return details;
+}
+
+TEST(ProgramPlan, FailsEachCreationAndWriteOfASharedFileButNoOtherCall) {
+  EXPECT_THAT(details_at({.name = "", .creates_file = true}, conditions::disk_error),
+              ElementsAre("shared-full"));
+  EXPECT_THAT(details_at({.name = "", .writes_file = true}, conditions::disk_error),
+              ElementsAre("shared-full", "shared-write", "shared-sync"));
+  EXPECT_THAT(details_at({.name = "", .changes = true}, conditions::disk_error), IsEmpty());
+}
+
 }
 
 TEST(ProgramPlan, MakesJumpsOutagesAndSlowWorkOutlastTheLease) {
