@@ -41,8 +41,8 @@ constexpr int guided_rounds = 2;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
 
-/// A lock that knows its holder by host name lets a crashed holder in again as soon as it restarts.
-/// That says nothing about the lease.
+/// A lock that knows its holder by host name lets a crashed holder in again as soon as it restarts,
+/// or lets it remove its old lock for a rival. That says nothing about the lease.
 bool returned_to_crashed_holder(const Outcome& probe) {
   constexpr Duration time_to_restart = 2s;
   const Record& record = probe.record;
@@ -52,7 +52,15 @@ bool returned_to_crashed_holder(const Outcome& probe) {
   };
   const Belief& first = record.beliefs[0];
   const Belief& next = record.beliefs[1];
-  return next.lock == first.lock && node_of(next) == node_of(first) &&
+  const auto is_removal_after_restart = [&](const Event& event) {
+    return event.client == node_of(first) && event.sent >= record.healed_at &&
+           event.sent <= next.from && std::ranges::any_of(event.accesses, [](const auto& one) {
+             return one.kind == DataAccess::Kind::remove && one.has_effect;
+           });
+  };
+  const bool has_made_way =
+      record.events && std::ranges::any_of(record.events->events, is_removal_after_restart);
+  return next.lock == first.lock && (node_of(next) == node_of(first) || has_made_way) &&
          next.from <= record.healed_at + time_to_restart;
 }
 
