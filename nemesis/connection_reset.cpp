@@ -1,5 +1,5 @@
-// A proxy or load balancer resets a connection after it has forwarded a command. The server
-// executes the command, and the client cannot know whether it did.
+// A proxy or load balancer resets or closes a connection after it has forwarded a command. The
+// server executes the command, and the client cannot know whether it did.
 
 #include <memory>
 
@@ -10,10 +10,13 @@
 namespace lockstep {
 namespace {
 
+/// Libraries often handle the end of a stream in other code than ECONNRESET.
+constexpr std::string_view orderly_close_detail = "close";
+
 class ReplyReset final : public sim::Interceptor {
  public:
-  ReplyReset(const sim::Node& client, bool takes_any_peer, Finish finish)
-      : client_(client), takes_any_peer_(takes_any_peer), finish_(std::move(finish)) {}
+  ReplyReset(const sim::Node& client, bool takes_any_peer, sim::SegmentKind last, Finish finish)
+      : client_(client), takes_any_peer_(takes_any_peer), last_(last), finish_(std::move(finish)) {}
 
   Action on_send(sim::Channel& channel, int side, sim::SegmentKind kind,
                  const Frame& frame) override {
@@ -33,7 +36,7 @@ class ReplyReset final : public sim::Interceptor {
     // What the server sends before the command arrives is the reply to an earlier one.
     if (!is_data || is_from_client || channel.is_in_flight(side, command_)) return {};
     is_done_ = true;
-    channel.reset_both_ends();
+    channel.end_both_sides(last_);
     finish_();
     return {.drop = true};
   }
@@ -41,6 +44,7 @@ class ReplyReset final : public sim::Interceptor {
  private:
   const sim::Node& client_;
   bool takes_any_peer_;  // At a point, the next command is known, and may go to another program.
+  sim::SegmentKind last_;
   Finish finish_;
   std::uint64_t channel_ = 0;  // on which the command was sent; 0 until then
   Frame command_;
@@ -53,14 +57,18 @@ Fault draw_connection_reset(Random& random, const Cluster& cluster, Duration wit
 
 Undo inject_connection_reset(sim::World& world, const Fault& fault,
                              const std::vector<sim::Node*>& targets, const Finish& finish) {
+  const sim::SegmentKind last =
+      fault.detail == orderly_close_detail ? sim::SegmentKind::finish : sim::SegmentKind::reset;
   const auto reset =
-      std::make_shared<ReplyReset>(*targets.front(), is_point(fault.when.step), finish);
+      std::make_shared<ReplyReset>(*targets.front(), is_point(fault.when.step), last, finish);
   world.interceptors().push_back(reset);
   return [&world, reset] { std::erase(world.interceptors(), reset); };
 }
 
-std::string describe_connection_reset(const Fault&, const std::vector<sim::Node*>& targets) {
-  return names_of(targets) + "'s connection was reset after its next command was executed";
+std::string describe_connection_reset(const Fault& fault, const std::vector<sim::Node*>& targets) {
+  return names_of(targets) + "'s connection was " +
+         (fault.detail == orderly_close_detail ? "closed" : "reset") +
+         " after its next command was executed";
 }
 
 }  // namespace
@@ -69,6 +77,7 @@ FaultKind faults::connection_reset() {
   return {.name = "connection-reset",
           .summary = "a client's next command is executed, but a TCP reset replaces the reply",
           .amount = "",
+          .details = {"", orderly_close_detail},
           .only_by_name = true,
           .draw = draw_connection_reset,
           .tell = describe_connection_reset,

@@ -251,8 +251,8 @@ void Channel::answer_after_boot(int side) {
   send(side, SegmentKind::reset, Frame());
 }
 
-void Channel::reset_both_ends() {
-  for (const int side : {1, 0}) send(side, SegmentKind::reset, Frame());
+void Channel::end_both_sides(SegmentKind last) {
+  for (const int side : {1, 0}) send(side, last, Frame());
   is_severed_ = true;
 }
 

@@ -93,8 +93,9 @@ class Channel {
   void time_out(int side);
   /// A node without power is back: peers that wrote to it in vain are told with a reset.
   void answer_after_boot(int side);
-  /// Both sides get a reset after the segments that are in flight, and nothing more.
-  void reset_both_ends();
+  /// Both sides get `last`, a reset or a FIN, after the segments that are in flight, and nothing
+  /// more.
+  void end_both_sides(SegmentKind last);
   /// Whether the frame was sent to `side` and has not arrived yet.
   bool is_in_flight(int side, const Frame& frame);
 
@@ -114,7 +115,7 @@ class Channel {
   Ports ports_;
   int references_ = 0;
   int open_retries_ = 0;
-  bool is_severed_ = false;  // by reset_both_ends
+  bool is_severed_ = false;  // by end_both_sides
   Half halves_[2];
   Channel* previous_ = nullptr;  // the world's list of live channels
   Channel* next_ = nullptr;

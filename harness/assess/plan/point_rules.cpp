@@ -107,6 +107,9 @@ PointFaults resets(const Point& point, const Profile& profile, const Scenario& s
   // A repeated release does harm only if a rival has got the lock meanwhile.
   if (faults.size() > 1 && profile.has_holds && (point.ends_something || profile.type.hides_grants))
     faults.push_back(followed_by(reset, on_self("gc-pause", profile.type.tolerated_delay)));
+  // Only a real library can treat the end of the stream differently from a reset.
+  if (point.takes_effect && point.recurs && profile.type.is_program)
+    faults.push_back(on_self("connection-reset", {}, "close"));
   return faults;
 }
 

@@ -128,6 +128,11 @@ TEST(ProgramPlan, FailsEachCreationAndWriteOfASharedFileButNoOtherCall) {
   EXPECT_THAT(details_at({.name = "", .changes = true}, conditions::disk_error), IsEmpty());
 }
 
+TEST(ProgramPlan, AlsoClosesTheConnectionInsteadOfTheReplyToAChange) {
+  Point point{.name = "", .kind = PointVisit::Kind::request, .server = "redis-1", .recurs = true};
+  EXPECT_THAT(details_at(point, conditions::connection_reset), ElementsAre(""));
+  point.takes_effect = true;
+  EXPECT_THAT(details_at(point, conditions::connection_reset), Contains("close"));
 }
 
 TEST(ProgramPlan, MakesJumpsOutagesAndSlowWorkOutlastTheLease) {

@@ -115,6 +115,17 @@ log(call(connect(), "INCR n"))
               ElementsAre("reset", ":2"));
 }
 
+TEST_F(ProgramUnderFault, AnOrderlyCloseEndsTheStreamAfterTheCommandTookEffect) {
+  Fault close = at_grant("connection-reset");
+  close.detail = "close";
+  EXPECT_THAT(lines_of(close, R"(
+say("holds")
+log(repr(call(connect(), "INCR n")))
+log(call(connect(), "INCR n"))
+)"),
+              ElementsAre("''", ":2"));
+}
+
 TEST_F(ProgramUnderFault, NoscriptFlushesTheScriptCacheOnce) {
   EXPECT_THAT(
       replies_under("NOSCRIPT", R"(f"EVALSHA {sha} 0", "EVAL 'return 1' 0", f"EVALSHA {sha} 0")"),
