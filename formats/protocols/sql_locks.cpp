@@ -46,7 +46,10 @@ const LockFunction* find_lock_function(std::string_view name) {
 class LockFinder {
  public:
   explicit LockFinder(const Event& event)
-      : result_(event.result), values_(event.parameters, event.clock) {}
+      : result_(event.result),
+        values_(event.parameters, event.clock),
+        discards_values_(event.protocol == Protocol::mysql && result_.columns.empty() &&
+                         result_.rows.empty()) {}
 
   std::vector<LockOperation> find(const SqlNode& tree) {
     if (tree.key == "DiscardStmt" && tree["target"].text == "DISCARD_ALL") {
@@ -102,6 +105,8 @@ class LockFinder {
                  std::size_t row) const {
     if (!result_.is_ok()) return false;
     if (!column) return result_.row_count > 0;
+    // Whatever a release returns, its session does not have that grant afterwards.
+    if (discards_values_) return function.kind != LockKind::acquire;
     if (row >= result_.rows.size()) return false;
     const std::vector<Datum>& values = result_.rows[row];
     return !function.returns_success || (*column < values.size() && is_truthy(values[*column]));
@@ -182,6 +187,7 @@ class LockFinder {
 
   const EventResult& result_;
   SqlExpressions values_;
+  bool discards_values_;  // MySQL's DO and SELECT ... INTO return no result set.
   std::vector<LockOperation> locks_;
 };
 

@@ -123,18 +123,17 @@ class ZookeeperDecoder final : public Decoder {
 /// The request has no magic number, but the version 0, and a password whose length fits its own.
 Match is_zookeeper_connect(std::string_view bytes) {
   constexpr int fixed_size = 28;
-  constexpr int password_size = 16;
   if (bytes.substr(0, 3).find_first_not_of('\0') != std::string_view::npos) return Match::no;
   if (bytes.size() < 8) return Match::too_early;
   JuteReader packet(bytes);
   const int rest = packet.int32() - fixed_size;
-  // Since 3.4, one more byte says whether a read-only server will do.
-  const int password = rest & ~1;
-  if (packet.int32() != 0 || (password != 0 && password != password_size)) return Match::no;
+  if (packet.int32() != 0 || rest < 0) return Match::no;
   packet.take(20);
-  const int stated = std::max(packet.int32(), 0);
+  // The server ignores the password of a new session, so it may have any length.
+  const int password = std::max(packet.int32(), 0);
   if (!packet.is_valid()) return Match::too_early;
-  return stated == password ? Match::yes : Match::no;
+  // Since 3.4, one more byte says whether a read-only server will do.
+  return password == rest || password == rest - 1 ? Match::yes : Match::no;
 }
 
 std::unique_ptr<Decoder> make_zookeeper_decoder(EventSink& sink) {

@@ -112,10 +112,10 @@ class WaitSearch {
         open.push_back(&event);
       }
       if (release == nullptr || !release->succeeded || open.empty()) continue;
-      if (release->kind != WaitKind::release_all)
-        open.pop_back();
-      else if (open.back()->connection == event.connection)
-        open.clear();
+      const bool is_of_session =
+          release->kind == WaitKind::release_all || release->scope == LockOperation::Scope::session;
+      if (is_of_session && open.back()->connection != event.connection) continue;
+      release->kind == WaitKind::release_all ? open.clear() : open.pop_back();
     }
     return open.empty() ? nullptr : open.front();
   }

@@ -178,6 +178,14 @@ TEST_F(Conversations, MariadbNeedNotRepeatTheColumnsOfAPreparedStatement) {
   EXPECT_EQ(std::tie(at(0).locks.at(0).lock, at(0).locks.at(0).succeeded), std::tuple("job", true));
 }
 
+TEST_F(Conversations, AReleaseWhoseValueMysqlDiscardsHasSucceeded) {
+  connect_to_mariadb();
+  exchange(packet(0, "\3DO RELEASE_LOCK('job')"), packet(1, "\0\0\0\2\0\0\0"s));
+  exchange(packet(0, "\3DO GET_LOCK('job', 0)"), packet(1, "\0\0\0\2\0\0\0"s));
+  EXPECT_TRUE(at(0).locks.at(0).succeeded);
+  EXPECT_FALSE(at(1).locks.at(0).succeeded);
+}
+
 TEST_F(Conversations, AnUpdateOfMysqlThatChangesNothingHasStillMatched) {
   connect_to_mariadb();
   exchange(packet(0, "\3UPDATE `t` SET n = 1"),

@@ -46,6 +46,22 @@ TEST_F(CoordinationBytes, AZookeeperQueueIsReadableWithoutItsPings) {
                                    "learns that /q/z-…9 was deleted"));
 }
 
+TEST(ZookeeperConnect, IsRecognizedWhateverTheLengthOfItsPassword) {
+  const auto protocol_of = [](std::size_t length, const std::string& rest) {
+    EventList list;
+    Conversation conversation(list);
+    conversation.from_client(jute::sized(std::string(12, '\0') + jute::int32(4000) +
+                                         std::string(8, '\0') +
+                                         jute::sized(std::string(length, '\0')) + rest));
+    return conversation.protocol();
+  };
+  for (const std::size_t length : {0u, 1u, 2u, 15u, 16u, 32u}) {
+    EXPECT_EQ(protocol_of(length, ""), Protocol::zookeeper) << length;
+    EXPECT_EQ(protocol_of(length, "\1"), Protocol::zookeeper) << length;
+    EXPECT_EQ(protocol_of(length, "more"), Protocol::unknown) << length;
+  }
+}
+
 TEST_F(CoordinationBytes, AUuidWithALetterGroupIsNoPartOfAShape) {
   exchange(jute::connect() +
                jute::request(1, jute::node("/q/_c_0a1b2c3d-face-4abc-beef-0123456789ab-lock-", 3)),
