@@ -74,6 +74,7 @@ enum class Mechanism : std::uint8_t {
   // A client cannot get a lock.
   never_released,
   holder_died,
+  unanswered_create,
   kept_renewing,
   release_failed,
   release_in_failed_transaction,

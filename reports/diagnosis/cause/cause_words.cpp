@@ -167,6 +167,13 @@ constexpr MechanismWords mechanism_words[] = {
      Assumption::left_behind_ends},
     {Mechanism::holder_died, "holder-died", "{holder} left {lock} behind without an expiry", "",
      Assumption::left_behind_ends},
+    {Mechanism::unanswered_create, "unanswered-create",
+     "{holder} got no reply when it created its entry in {lock}, and never deleted that entry, so "
+     "it "
+     "blocks the lock for as long as the session lasts",
+     "Put a unique ID into the entry's name. After a lost connection, look for that entry, and use "
+     "or delete it before you create another one.",
+     Assumption::left_behind_ends},
     {Mechanism::kept_renewing, "kept-renewing",
      "{holder} kept renewing {lock}, although it no longer used it",
      "Stop the renewal whenever the work ends, even if the release fails.",

@@ -1,6 +1,9 @@
 // Finds what a stuck client waits for: its last request, the lock's holder, and what that one does.
 #include <algorithm>
+#include <ranges>
 
+#include "core/session_entries.hpp"
+#include "core/session_keys.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
@@ -238,6 +241,47 @@ class WaitSearch {
   Cause cause_;
 };
 
+/// The last request that found the entry in its way; null if there is none.
+const Event* request_blocked_by(const SessionEntry& entry,
+                                const std::deque<SessionEntry>& entries) {
+  if (!entry.refusals.empty()) return entry.refusals.back();
+  for (const SessionEntry& other : entries | std::views::reverse) {
+    if (other.store == entry.store && other.predecessor == entry.key && other.turn == nullptr &&
+        !other.waits.empty())
+      return other.waits.back();
+  }
+  return nullptr;
+}
+
+/// ZooKeeper or etcd made an entry whose owner never learned of it, and it lasts until the end.
+Cause cause_of_unknown_entry(const Investigation& run) {
+  const std::deque<SessionEntry> entries = session_entries(run.log());
+  for (const SessionEntry& entry : entries) {
+    const bool lasts = entry.release == nullptr && entry.deleted_by == nullptr &&
+                       entry.expires >= run.record().ended_at;
+    if (!lasts || entry.creation->answered != never) continue;
+    // An owner that has held a lock since then may have found its entry.
+    const auto is_later_hold = [&](const Belief& hold) {
+      return hold.from > entry.creation->sent &&
+             client_name(run.record(), hold.process) == entry.client();
+    };
+    if (std::ranges::any_of(run.record().beliefs, is_later_hold)) continue;
+    const Event* const blocked = request_blocked_by(entry, entries);
+    const Unit* const waiter = blocked == nullptr ? nullptr : unit_with(run.units, *blocked);
+    const Unit* const owner = unit_with(run.units, *entry.creation);
+    if (waiter == nullptr || owner == nullptr) continue;
+    Cause cause{.anomaly = Anomaly::starvation,
+                .mechanism = Mechanism::unanswered_create,
+                .units = {waiter},
+                .holder = owner,
+                .facts = {{"lock", entry.refusals.empty() ? parent_of_key(entry.key) : entry.key}},
+                .marks = {{entry.creation, "reply lost"}, {blocked, "waits"}}};
+    if (owner != waiter) cause.units.push_back(owner);
+    return cause;
+  }
+  return {};
+}
+
 /// Whether the two statements need a lock on the same row, or the same named lock.
 bool compete(const Event& one, const Event& other) {
   const auto locks_rows = [](const Event& event, const DataAccess& access) {
@@ -272,6 +316,7 @@ const Event* blocker_in(const Unit& unit, const Event& waiting, const Event& req
 }  // namespace
 
 Cause cause_of_waiting(const Investigation& run) {
+  if (Cause cause = cause_of_unknown_entry(run); cause.anomaly != Anomaly::unknown) return cause;
   return WaitSearch(run).find();
 }
 

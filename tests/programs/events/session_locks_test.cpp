@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/formats/protocols/coordination_messages.hpp"
-#include "tests/programs/events/test_network.hpp"
+#include "tests/programs/events/diagnosed_network.hpp"
 
 namespace lockstep::events {
 namespace {
@@ -132,6 +132,17 @@ TEST_F(ZookeeperClients, ALateDeleteEndsTheGrantOfTheNextHolder) {
   const std::vector<locks::Grant> grants = network.finish().grants;
   EXPECT_EQ(grants.at(2).hold.loss, GrantLoss::deleted);
   EXPECT_EQ(grants.at(2).hold.deleted_by, grants.at(1).hold.release);
+}
+
+TEST_F(ZookeeperClients, AnEntryWhoseReplyWasLostIsTheCauseOfAStuckQueue) {
+  network.request(a, jute::request(1, jute::node("/q/n-", 3)));
+  queue.emplace_back("n-0000000000");
+  std::string lost = jute::reply(jute::sized("/q/" + queue.back()));
+  a.server->sent(lost, a.server_thread);
+  Client& resumed = network.connect("app-1", "zookeeper");
+  network.exchange(resumed, jute::connect(1), jute::session(1, 100'000));
+  enqueue(b, "n-");
+  EXPECT_EQ(diagnosis_of(network, "deadlock-freedom").mechanism, "unanswered-create");
 }
 
 class EtcdClients : public testing::Test {
