@@ -132,6 +132,42 @@ class Leases(Case):
         self.assertEqual(finding["mechanism"], "taken-over")
 
 
+class Uses(Case):
+    """No program prints `wants`."""
+
+    def gaps(self, result):
+        return [gap["id"] for gap in result["gaps"]]
+
+    def test_a_schedule_with_a_long_period_meets_a_rival_and_a_dead_holder(self):
+        self.expect(result_of("uses.py every_two_minutes 3", "pause,client-crash"), "risk", "pause")
+        self.expect(result_of("uses.py every_two_minutes", "client-crash"), "bug", "deadlock")
+
+    def test_a_leader_may_keep_its_lock_but_not_beyond_its_death(self):
+        self.expect(result_of("uses.py leader 3", "client-crash,connection-reset"), "pass")
+        self.expect(result_of("uses.py leader", "client-crash"), "bug", "deadlock")
+
+    def test_a_job_that_runs_once_is_not_accused_and_passes_if_that_is_declared(self):
+        result = result_of("uses.py migration", "client-crash")
+        self.expect(result, "unknown")
+        self.assertIn("possible-deadlock", self.gaps(result))
+        self.expect(result_of("uses.py migration", "client-crash", "--set", "turns=once"), "pass")
+
+    def test_work_that_runs_out_is_no_stuck_lock(self):
+        self.expect(result_of("uses.py eight_jobs 3", "client-crash"), "unknown")
+
+    def test_holders_that_wait_for_each_other_are_stuck(self):
+        self.expect(result_of("uses.py opposite_orders", "pause"), "bug", "deadlock")
+
+    def test_a_lock_that_is_lost_without_a_fault_is_a_bug(self):
+        result = result_of("uses.py leader_whose_renewals_do_nothing 4", "none")
+        self.assertIn("renewals", self.expect(result, "bug", "lost-lock")["cause"])
+
+    def test_renewals_must_cover_every_part_of_a_hold_but_may_have_a_limit(self):
+        result = result_of("uses.py job_with_early_stop 3", "long-work")
+        self.assertIn("stopped renewing", self.expect(result, "bug", "two-holders")["cause"])
+        self.expect(result_of("uses.py job_with_limit 3", "long-work"), "risk", "long-work")
+
+
 class JumpsOverAHiddenLease(Case):
     def finding(self, *jumps, program="hidden_renewer.py"):
         """Each jump has its seconds after the first grant, and its size in seconds."""

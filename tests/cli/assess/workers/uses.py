@@ -1,0 +1,128 @@
+"""uses.py USE [LEASE]: one way to use a Redis key as a lock. Without a lease, it never expires."""
+import os
+import socket
+import sys
+import threading
+import time
+
+from tiny_redis import connect, say
+
+IF_OWNER = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call({}) or 0"
+LEASE = ["PX", int(sys.argv[2]) * 1000] if sys.argv[2:] else []
+TOKEN = os.urandom(8).hex()
+call = connect()
+
+
+def acquire(key="job"):
+    return call("SET", key, TOKEN, "NX", *LEASE)
+
+
+def wait_for(key="job"):
+    while not acquire(key):
+        time.sleep(0.5)
+
+
+def renew(send=call):
+    return send("EVAL", IF_OWNER.format("'PEXPIRE', KEYS[1], ARGV[2]"), 1, "job", TOKEN, LEASE[1])
+
+
+def release(key="job"):
+    call("EVAL", IF_OWNER.format("'DEL', KEYS[1]"), 1, key, TOKEN)
+
+
+def work():
+    say("holds")
+    time.sleep(1)
+    say("releases")
+
+
+def every_two_minutes():
+    while True:
+        if acquire():
+            work()
+            release()
+        time.sleep(120 - time.time() % 120)
+
+
+def migration():
+    if acquire():
+        work()
+
+
+def eight_jobs():
+    while True:
+        wait_for()
+        if call("INCR", "done") <= 8:
+            work()
+        release()
+        time.sleep(0.5)
+
+
+def leader():
+    wait_for()
+    say("holds")
+    while not LEASE or renew():
+        time.sleep(1)
+    say("lost")
+
+
+def leader_whose_renewals_do_nothing():
+    wait_for()
+    say("holds")
+    while call("PTTL", "job") > 1500:
+        call("SET", "job", TOKEN, "XX", "KEEPTTL")
+        time.sleep(1)
+    say("lost")
+
+
+def opposite_orders():
+    keys = ["a", "b"] if os.environ["LOCKSTEP_NODE"] == "client-1" else ["b", "a"]
+    while True:
+        for key in keys:
+            wait_for(key)
+            print(f'{{"holds": "{key}"}}', flush=True)
+            time.sleep(0.5)
+        for key in keys:
+            print(f'{{"releases": "{key}"}}', flush=True)
+            release(key)
+
+
+def read_resource():
+    with socket.create_connection(("resource", 80)) as server:
+        server.sendall(b"GET /counter HTTP/1.0\r\n\r\n")
+        server.recv(1000)
+
+
+def watchdog(stop, renewals):
+    send = connect()
+    while renewals > 0 and not stop.wait(1):
+        renew(send)
+        renewals -= 1
+
+
+def renewing_job(stops_early=False, renewals=1000):
+    while True:
+        wait_for()
+        stop = threading.Event()
+        threading.Thread(target=watchdog, args=(stop, renewals), daemon=True).start()
+        say("holds")
+        time.sleep(1.2)
+        read_resource()
+        if stops_early:
+            stop.set()
+        read_resource()
+        say("releases")
+        stop.set()
+        release()
+        time.sleep(1)
+
+
+def job_with_early_stop():
+    renewing_job(stops_early=True)
+
+
+def job_with_limit():
+    renewing_job(renewals=2)
+
+
+globals()[sys.argv[1]]()
