@@ -149,7 +149,9 @@ class Round {
   }
 
   void confirm(TrialResult& result, const Trial& trial, const TrialRun& made, std::size_t index) {
-    const auto run = [this](const Scenario& one) { return run_trial({one}, options_.bounds).outcome; };
+    const auto run = [this](const Scenario& one) {
+      return run_trial({one}, options_.bounds).outcome;
+    };
     if (result.symptom && stalls_without_faults(made.outcome, *result.symptom, run)) {
       result.symptom.reset();
       result.stall = stall_without_faults;
@@ -183,7 +185,8 @@ class Round {
       TrialRun& made = *whole;
       TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
       assign_blame(result, trial, known_causes_, type_, options_.bounds);
-      if (type_.is_program && result.symptom && !trial.is_silent) confirm(result, trial, made, index);
+      if (type_.is_program && result.symptom && !trial.is_silent)
+        confirm(result, trial, made, index);
       if (postpones && needs_control(trial, made, result)) lane.steps.push_back({control_of(made)});
       const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
                                    result.symptom->kind == FindingKind::bug;

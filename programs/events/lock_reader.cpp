@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "formats/protocols/redis_commands.hpp"
+#include "formats/protocols/values.hpp"
 
 namespace lockstep::events {
 namespace {
@@ -124,6 +125,14 @@ void LockReader::add_locks(Event& event) const {
   if (!event.is_observed && purpose->second.kind == OperationKind::release) {
     event.locks.push_back({.kind = OperationKind::release,
                            .lock = key,
+                           .arguments = protocols::script_arguments(event)});
+  }
+  if (!event.is_observed && purpose->second.kind == OperationKind::renew) {
+    const std::vector<std::vector<Datum>>& reply = event.result.rows;
+    event.locks.push_back({.kind = OperationKind::renew,
+                           .lock = key,
+                           .succeeded = event.result.is_ok() && !reply.empty() &&
+                                        protocols::is_truthy(reply[0].at(0)),
                            .arguments = protocols::script_arguments(event)});
   }
   for (LockOperation& lock : event.locks) {

@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cctype>
 #include <ranges>
+#include <sstream>
 #include <utility>
 
 #include "core/cut.hpp"
@@ -36,6 +38,24 @@ std::string kind_of_reply(const Event& event) {
       event.action == Event::Action::read || event.action == Event::Action::write;
   if (!result.row_count || !counts_rows) return "success";
   return *result.row_count > 0 ? "a row" : "no row";
+}
+
+/// The call without the random part of a temporary file's name, which would make each call a new
+/// point. Its shape has already lost the digits.
+Event without_random_name(Event call) {
+  constexpr std::size_t shortest_random_word = 8;
+  const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0; };
+  for (const DataAccess& access : call.accesses) {
+    std::string words = access.object;
+    std::ranges::replace_if(words, [](unsigned char c) { return std::isalnum(c) == 0; }, ' ');
+    std::istringstream stream(words);
+    for (std::string word; stream >> word;) {
+      if (word.size() < shortest_random_word || std::erase_if(word, is_digit) == 0) continue;
+      if (const std::size_t at = call.shape.rfind(word); at != std::string::npos)
+        call.shape.erase(at, word.size());
+    }
+  }
+  return call;
 }
 
 }  // namespace
@@ -134,8 +154,9 @@ std::unique_ptr<programs::Tap> PointWatch::watch_answers(Env& client,
 }
 
 void PointWatch::before_file_call(Env& client, const Event& call) {
-  const std::string& previous = last_file_calls_[client.id()];
-  const std::string name = "calls " + short_shape(call) + previous;
+  const auto& [previous, whole_previous] = last_file_calls_[client.id()];
+  std::string name = "calls " + short_shape(call) + whole_previous;  // as earlier releases saved it
+  if (!is_awaited(name)) name = "calls " + short_shape(without_random_name(call)) + previous;
   if (is_part_of_sqlite(call) && !is_awaited(name)) return;  // A saved run may still name it.
   visit(client,
         {.point = name,
@@ -145,7 +166,7 @@ void PointWatch::before_file_call(Env& client, const Event& call) {
 }
 
 void PointWatch::after_file_call(const Env& client, const Event& call) {
-  last_file_calls_[client.id()] = after(call);
+  last_file_calls_[client.id()] = {after(without_random_name(call)), after(call)};
 }
 
 void PointWatch::on_request_read(const Env& client, const ThreadId& thread) {

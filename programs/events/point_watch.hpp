@@ -70,9 +70,10 @@ class PointWatch {
   const EventLog& log_;
   std::vector<PointVisit> visits_;
   std::vector<std::string> shapes_;                         // of each visit's event
-  std::map<NodeId, std::string> last_file_calls_;           // with their results
   std::map<NodeId, int> syncs_;                             // since the node last got a request
   std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
+  /// With their results: without a random name, and with it.
+  std::map<NodeId, std::pair<std::string, std::string>> last_file_calls_;
   std::map<std::pair<NodeId, ThreadId>, ThreadWork> work_;
   std::set<std::string> sqlite_requests_;  // their shapes
   std::set<std::string> sqlite_files_;     // without their directories

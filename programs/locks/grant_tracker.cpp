@@ -199,7 +199,9 @@ class GrantTracker {
                           event.sent + operation.lease < own->expires;
     if (shortens) own->hold.release = event.index;
     TrackedGrant* const current = current_grant(lock, event);
-    if (operation.succeeded && current != nullptr) extend(*current, event, operation);
+    if (!operation.succeeded || current == nullptr) return;
+    // A script whose commands are unknown is taken to renew the lease that was granted.
+    extend(*current, event, event.is_observed ? operation : *current->operation);
   }
 
   void remove(Lock& lock, const TrackedGrant* own, const Event& event) const {

@@ -109,6 +109,10 @@ void WorkerCluster::stop_if_idle(const Client& client) {
   sim::Node& node = world_->node(client.seen.node);
   if (!starvation_.holds_back(node) || !client.session->open_holds().empty()) return;
   const EventLog& log = events_.log();
+  // A peer may be the one that grants the lock.
+  if (uses_datagrams_ ||
+      std::ranges::count(log.connections, node.name(), &ObservedConnection::server) > 0)
+    return;
   const auto last = std::ranges::find_if(std::views::reverse(log.events), [&](const Event& event) {
     return event.client == node.name() && event.protocol != Protocol::output && !is_preamble(event);
   });

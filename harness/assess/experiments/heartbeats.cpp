@@ -93,7 +93,8 @@ std::vector<Heartbeat> riskiest_heartbeats(const Outcome& fault_free, bool with_
       add(event->shape, {client, event->sent, silence, hold->to, lock.second, event->server});
       last = event->sent;
     }
-    if (with_ends) add("", {client, hold->to, hold->to - last, hold->to, lock.second});
+    // What a pause shares with the holder's last sleep is no delay, and would widen the margin.
+    if (with_ends) add("", {client, hold->to, hold->to - last, hold->to, lock.second, "", 150us});
   }
   std::vector<Heartbeat> heartbeats;
   for (const auto& [lock, by_shape] : riskiest) {
@@ -157,7 +158,7 @@ std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free) {
 }
 
 Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free) {
-  fault.when = {.at = heartbeat.sent - 1ms};
+  fault.when = {.at = heartbeat.sent - heartbeat.lead};
   if (fault.kind == FaultKindId::delay && !heartbeat.server.empty())
     fault.targets.front() = heartbeat.server;
   std::ranges::replace(fault.targets, std::string("self"), heartbeat.client);

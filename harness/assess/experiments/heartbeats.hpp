@@ -17,6 +17,7 @@ struct Heartbeat {
   WorldTime end_of_hold;
   Duration lease{};  // zero if no request shows it
   std::string server{};
+  Duration lead = 1ms;  // by which the fault comes earlier
 };
 
 /// For each lock and each kind of heartbeat in a run without faults, the one after the longest

@@ -31,6 +31,27 @@ Scenario with_work(Scenario scenario, Duration work) {
   return scenario;
 }
 
+struct Takeover {
+  std::string lock;
+  WorldTime held;  // by the paused client
+  Refusal refusal;
+  WorldTime granted;
+};
+
+std::optional<Takeover> takeover_in(const Outcome& paused, const Heartbeat& one) {
+  const std::vector<Belief>& holds = paused.record.beliefs;
+  const auto own = std::ranges::find_if(holds, [&](const Belief& hold) {
+    return hold.from <= one.sent && one.sent <= hold.to &&
+           paused.record.processes.at(static_cast<std::size_t>(hold.process)) == one.client;
+  });
+  if (own == holds.end() || allows_several_holders(*own) || !is_exposed(paused)) return {};
+  const auto rival = std::ranges::find(own + 1, holds.end(), own->lock, &Belief::lock);
+  if (rival == holds.end() || rival->from >= own->to) return {};
+  const std::optional<Refusal> refusal = last_refusal_before(*rival, paused.record);
+  if (!refusal) return {};
+  return Takeover{own->lock, own->from, *refusal, rival->from};
+}
+
 class MarginSearch {
  public:
   MarginSearch(const FaultScale& scale, const LockType& type, const Outcome* fault_free,
@@ -73,21 +94,25 @@ class MarginSearch {
   }
 
   /// A rival may come some time after a lease that no request shows has ended. So only the last
-  /// refusal proves that the lease was still there. Returns nothing unless that came shortly
-  /// before.
+  /// refusal proves that the lease was still there, and further runs delay that attempt. Returns
+  /// nothing unless it came shortly before the next grant.
   std::optional<std::int64_t> time_to_last_refusal(const Scenario& paused, const Heartbeat& one) {
-    const Outcome outcome = run_(paused);
-    const std::vector<Belief>& holds = outcome.record.beliefs;
-    const auto own = std::ranges::find_if(holds, [&](const Belief& hold) {
-      return hold.from <= one.sent && one.sent <= hold.to &&
-             outcome.record.processes.at(static_cast<std::size_t>(hold.process)) == one.client;
-    });
-    if (own == holds.end() || allows_several_holders(*own) || !is_exposed(outcome)) return {};
-    const auto rival = std::ranges::find(own + 1, holds.end(), own->lock, &Belief::lock);
-    if (rival == holds.end() || rival->from >= own->to) return {};
-    const std::optional<WorldTime> refusal = last_refusal_before(*rival, outcome.record);
-    if (!refusal || rival->from - *refusal > (rival->from - own->from) / 5) return {};
-    return rounded_down(*refusal - one.sent);
+    constexpr Duration lead = 20ms;  // The rival has not read its clock by then.
+    const std::optional<Takeover> first = takeover_in(run_(paused), one);
+    if (!first || first->granted - first->refusal.at > (first->granted - first->held) / 5)
+      return std::nullopt;
+    WorldTime refused = first->refusal.at;
+    for (WorldTime granted = first->granted;
+         granted - refused > std::max<Duration>((refused - one.sent) / 30, 2 * lead);) {
+      const WorldTime middle = refused + (granted - refused) / 2;
+      Scenario later = paused;
+      const WorldTime from = first->refusal.at - lead;
+      later.faults.push_back({"gc-pause", {first->refusal.client}, {.at = from}, middle - from});
+      const std::optional<Takeover> next = takeover_in(run_(later), one);
+      (next && next->refusal.at >= middle ? refused : granted) = middle;
+    }
+    has_refusals_ |= without_ids(first->lock) == measured_lock_;
+    return rounded_down(refused - one.sent);
   }
 
   std::int64_t rounded_down(Duration length) const {
@@ -128,7 +153,7 @@ class MarginSearch {
   Duration overrun_of(const Outcome& outcome, std::int64_t size) const {
     const Duration hold = longest_hold_of_measured_lock(outcome.record);
     const Duration lease = type_.lease - type_.lease_error;
-    const bool is_hidden = type_.hides_grants && type_.lease_is_known &&
+    const bool is_hidden = type_.hides_grants && type_.lease_is_known && !has_refusals_ &&
                            scale_.id == FaultId::pause &&
                            std::max(work_, hold - Duration(size)) < type_.lease;
     return std::max<Duration>(overrun_in(outcome.record), is_hidden ? hold - lease : 0s);
@@ -209,6 +234,7 @@ class MarginSearch {
   std::int64_t relied_on_;
   const std::function<Outcome(const Scenario&)>& run_;
   std::map<std::int64_t, Duration> holds_;  // the longest of each passing run, by size
+  bool has_refusals_ = false;               // They show that lease better than the probe does.
   bool is_conclusive_ = true;
 };
 

@@ -375,14 +375,26 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
   return std::chrono::floor<std::chrono::milliseconds>(wait);
 }
 
+Duration requested_expiry_between(const Record& record, Duration shortest, Duration longest) {
+  if (!record.events) return 0s;
+  Duration found{};
+  for (const Event& event : record.events->events) {
+    if (event.sent > record.beliefs.front().from) break;
+    for (const DataAccess& access : event.accesses) {
+      if (access.ttl > shortest && access.ttl <= longest) found = std::max(found, access.ttl);
+    }
+  }
+  return found;
+}
+
 Duration error_of_measured_lease(const Record& probe, Duration lease) {
   const auto first = std::ranges::find(probe.beliefs, BeliefEnd::crashed, &Belief::end);
   const auto next = std::find_if(first, probe.beliefs.end(), [&](const Belief& one) {
     return one.lock == first->lock && one.from >= first->from + lease;
   });
   if (next == probe.beliefs.end()) return 0s;
-  const std::optional<WorldTime> refusal = last_refusal_before(*next, probe);
-  return refusal && *refusal > first->from ? next->from - *refusal : 0s;
+  const std::optional<Refusal> refusal = last_refusal_before(*next, probe);
+  return refusal && refusal->at > first->from ? next->from - refusal->at : 0s;
 }
 
 }  // namespace lockstep::assess

@@ -83,5 +83,7 @@ bool did_work(const Outcome& outcome);
 std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval);
 /// That lease ended at some time between the last refusal and the next hold.
 Duration error_of_measured_lease(const Record& probe, Duration lease);
+/// The longest expiry within these limits that was set before the first hold, or zero.
+Duration requested_expiry_between(const Record& record, Duration shortest, Duration longest);
 
 }  // namespace lockstep::assess

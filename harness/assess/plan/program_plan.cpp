@@ -436,6 +436,13 @@ class ProgramPlan final : public Plan {
     if (!lease) return;
     type.lease = *lease;
     type.lease_error = error_of_measured_lease(outcome.record, *lease);
+    // Rivals with a schedule come long after the lease. Its error stays, as the key may be another.
+    const Duration requested =
+        requested_expiry_between(outcome.record, *lease - type.lease_error, *lease);
+    if (requested > 0s && type.lease_error > *lease / 4) {
+      type.lease_error -= *lease - requested;
+      type.lease = requested;
+    }
     type.lease_is_known = true;
     type.lifetime = GrantLifetime::session;
     type.renews |= profile_.work > *lease;

@@ -161,6 +161,8 @@ class Classifier {
   bool may_have_outlasted_lease(const FaultSpan& fault, const Verdict& violation) const {
     if (record_.cluster.group_of(fault.targets.front()) != nullptr) return true;
     if (delay_of(outcome_, fault) <= type_.tolerated_delay) return false;
+    // A failed call holds nobody up, so only time that has visibly passed can have ended a lease.
+    if (fails_a_call(fault.kind) && overlaps_within_lease(record_, violation, type_)) return false;
     if (type_.hides_grants || !record_.events || violation.property == program_error_property)
       return true;
     const bool has_no_lease = type_.lifetime == GrantLifetime::transaction &&

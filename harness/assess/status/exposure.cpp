@@ -87,17 +87,18 @@ Duration longest_hold_in(const Record& record) {
   return longest;
 }
 
-std::optional<WorldTime> last_refusal_before(const Belief& hold, const Record& record) {
+std::optional<Refusal> last_refusal_before(const Belief& hold, const Record& record) {
   constexpr Duration longest_attempt = 20ms;
   if (!record.events || !reports_holds(record)) return std::nullopt;
   const Waits waits(*record.events, learn_lock_uses(record, *record.events));
   const WorldTime before = hold.from - longest_attempt;
-  if (waits.is_blocked(record.processes.at(static_cast<std::size_t>(hold.process)), before))
-    return before;
-  std::optional<WorldTime> last;
+  const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));
+  if (waits.is_blocked(holder, before)) return Refusal{holder, before};
+  std::optional<Refusal> last;
   for (const std::string& client : std::set(record.processes.begin(), record.processes.end())) {
     const std::vector<const Event*> attempts = waits.attempts(client, hold.lock, {}, before);
-    if (!attempts.empty()) last = std::max(last.value_or(WorldTime{}), attempts.back()->sent);
+    if (!attempts.empty() && (!last || attempts.back()->sent > last->at))
+      last = {client, attempts.back()->sent};
   }
   return last;
 }

@@ -2,6 +2,7 @@
 // What one run shows about a lock's margins.
 
 #include <optional>
+#include <string>
 
 #include "core/outcome.hpp"
 
@@ -15,9 +16,14 @@ bool is_exposed(const Outcome& outcome);
 
 Duration longest_hold_in(const Record& record);
 
-/// When a rival last asked for the lock of this reported hold in vain. It is the hold's own time if
-/// its client was waiting to be woken, and nothing if the requests show neither.
-std::optional<WorldTime> last_refusal_before(const Belief& hold, const Record& record);
+struct Refusal {
+  std::string client;
+  WorldTime at;
+};
+
+/// When a client last asked for the lock of this reported hold in vain. It is just before the hold
+/// if its client was waiting to be woken, and nothing if the requests show neither.
+std::optional<Refusal> last_refusal_before(const Belief& hold, const Record& record);
 
 /// The longest time from a holder's crash to the next grant. It counts only crashes after which a
 /// rival was seen to wait, and no other fault came.

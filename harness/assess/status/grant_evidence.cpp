@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "core/checked_objects.hpp"
 #include "core/fault_kinds.hpp"
@@ -150,6 +151,21 @@ bool waited_out_lease(const Record& record, const Verdict& violation, const Lock
   }
   return hold.from - last_change >= type.lease / 2 &&
          violation.at.value_or(hold.from) - last_change >= type.lease * 9 / 10;
+}
+
+bool overlaps_within_lease(const Record& record, const Verdict& violation, const LockType& type) {
+  const Breach& breach = violation.breach;
+  if (!breach.first || !breach.second || !record.events) return false;
+  const Belief& hold = record.beliefs.at(*breach.first);
+  const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));
+  // An acquisition may take several requests, with failed ones between them.
+  WorldTime begin = hold.from;
+  for (const Event& event : std::views::reverse(record.events->events)) {
+    if (event.sent > hold.from || event.client != holder || !may_change(event)) continue;
+    if (begin - event.sent > type.tolerated_delay) break;
+    begin = event.sent;
+  }
+  return record.beliefs.at(*breach.second).from - begin <= type.tolerated_delay;
 }
 
 bool awaits_expiry(const Record& record) {

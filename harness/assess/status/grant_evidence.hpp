@@ -36,6 +36,9 @@ bool kept_grant_during(const FaultSpan& fault, const Record& record);
 /// have begun or renewed one. A crash of the holder before it causes such a wait.
 bool waited_out_lease(const Record& record, const Verdict& violation, const LockType& type);
 
+/// Whether the first of two holders had got its lock too recently for even a hidden lease to end.
+bool overlaps_within_lease(const Record& record, const Verdict& violation, const LockType& type);
+
 /// Whether the run ended while a grant was waiting to expire, so that nobody could have the lock.
 bool awaits_expiry(const Record& record);
 

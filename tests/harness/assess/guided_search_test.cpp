@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/assess/plan/cluster_trials.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/run.hpp"
 
@@ -21,7 +22,8 @@ class GuidedRounds : public testing::Test {
 
   /// The first two rounds, if the last run of the first one shows that pattern.
   std::pair<std::vector<Trial>, std::vector<Trial>> rounds_with(std::uint64_t pattern) const {
-    GuidedSearch search(ClusterTrials(observed, profile, {}), observed);
+    GuidedSearch search(std::make_unique<ClusterTrials>(observed, profile, FaultSelection()),
+                        observed);
     const std::vector<Trial> first = search.next_round();
     Outcome outcome = observed;
     for (const Trial& trial : first) {

@@ -73,6 +73,25 @@ std::set<std::string> statements_hit(const std::vector<Trial>& trials, const Con
   return statements;
 }
 
+TEST(ProgramPlan, SearchesWithPairsOfToleratedFaultsBehindAWholePlan) {
+  const auto plan = plan_for_fake();
+  trials_for(*plan, counts_under_lock);
+  ASSERT_TRUE(plan->has_search_left());
+  const std::vector<Trial> round = plan->next_round();
+  ASSERT_FALSE(round.empty());
+  for (const Trial& trial : round) {
+    EXPECT_TRUE(trial.is_optional && !trial.reports_risks);
+    ASSERT_FALSE(trial.attempts.empty());
+    for (const Attempt& attempt : trial.attempts) {
+      EXPECT_TRUE(attempt.setup.has_value());
+      EXPECT_LT(attempt.main.fault.lasts, lease_of_app / 2);
+    }
+  }
+  const auto narrow = plan_for_fake({.is_all = false, .risks = {FaultId::pause}});
+  trials_for(*narrow, counts_under_lock);
+  EXPECT_FALSE(narrow->has_search_left());
+}
+
 TEST(ProgramPlan, LearnsTheLeaseFromTheRequests) {
   const auto plan = plan_for_fake();
   trials_for(*plan, counts_under_lock);

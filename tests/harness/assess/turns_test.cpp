@@ -5,6 +5,7 @@
 
 #include "core/rival_settings.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/assess/status/stalls.hpp"
 
@@ -138,6 +139,17 @@ TEST_F(ReportedLock, IsTestedByALongPauseOnlyIfARivalCameAfterTheLease) {
   EXPECT_FALSE(has_tested_pause_beyond(10s));
   tries("app-2", 12s);
   EXPECT_TRUE(has_tested_pause_beyond(10s));
+}
+
+TEST_F(ReportedLock, CannotHaveLostAHiddenLeaseThatHadOnlyJustBegun) {
+  holds(1s, 9s);
+  holds(1100ms, 9s);
+  Verdict overlap;
+  overlap.breach.first = 0;
+  overlap.breach.second = 1;
+  EXPECT_TRUE(overlaps_within_lease(record, overlap, {.tolerated_delay = 1s}));
+  record.beliefs[1].from = WorldTime(3s);
+  EXPECT_FALSE(overlaps_within_lease(record, overlap, {.tolerated_delay = 1s}));
 }
 
 TEST_F(ReportedLock, HasAWaiterInARoleOnlyIfAnotherOneIsBehindIt) {
