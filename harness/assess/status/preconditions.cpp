@@ -92,6 +92,12 @@ class PreconditionCheck {
     return std::ranges::any_of(requests_, [&](const Event* event) {
       const WorldTime end = finished_at(*event, log_);
       if (event->client == client || event->sent > to || end < from) return false;
+      // A server that is still recovering refuses every client, whether it has kept the lock or
+      // not.
+      const bool was_served =
+          event->sent >= from && !event->result.is_error() && (event->answered <= to || end >= to);
+      if (rivalry.is_about_reported_hold && attempt.main.holds_client > 0s && !was_served)
+        return false;
       const bool is_blocked = end >= to && has_rows(event->protocol) && may_change(*event);
       return is_blocked || uses_any_of(*event, had_time ? written_ : rivalry.data);
     });

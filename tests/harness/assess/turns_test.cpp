@@ -141,6 +141,22 @@ TEST_F(ReportedLock, IsTestedByALongPauseOnlyIfARivalCameAfterTheLease) {
   EXPECT_TRUE(has_tested_pause_beyond(10s));
 }
 
+TEST_F(ReportedLock, IsTestedByARestartOnlyIfTheServerHasServedARivalSince) {
+  holds(1s, 15s);
+  suffers("gc-pause", 1s, 3s);
+  const Fault restart{"crash", {"db-1"}, {.step = "point: any"}, 1s};
+  outcome.scenario.faults.push_back(restart);
+  record.faults.push_back({1, "crash", {"db-1"}, "", WorldTime(1s), WorldTime(2s)});
+  const Trial trial{.scenario = {},
+                    .attempts = {{.main = {.fault = restart, .holds_client = 3s},
+                                  .condition = conditions::server_restart,
+                                  .rivalry = {.is_about_reported_hold = true}}}};
+  tries("app-2", 3s);
+  EXPECT_TRUE(preconditions_met(trial, {outcome, {true}, {0, 0}}).at(0));
+  log->events.back().result.status = EventResult::Status::error;
+  EXPECT_FALSE(preconditions_met(trial, {outcome, {true}, {0, 0}}).at(0));
+}
+
 TEST_F(ReportedLock, CannotHaveLostAHiddenLeaseThatHadOnlyJustBegun) {
   holds(1s, 9s);
   holds(1100ms, 9s);
