@@ -152,7 +152,7 @@ std::vector<std::vector<std::string>> comparison_rows(const std::vector<TestRepo
 }
 
 std::string comparison_legend(const std::vector<TestReport>& reports) {
-  const std::string text = "A size after > is the margin, which holds for the tested runs.";
+  std::string text = "A size after > is the margin, which holds for the tested runs.";
   if (!states_work(reports)) return text;
   return text + "\nWork is the length of each hold in the runs that measured a row's margins.";
 }

@@ -294,7 +294,8 @@ Outcome longer_run(const Outcome& observed, const std::function<Outcome(const Sc
   if (longer == observed.scenario) return observed;
   Outcome outcome = run(longer);
   const bool is_usable = outcome.failure.empty() && outcome.gave_up.empty() && !is_exposed(outcome);
-  return is_usable ? std::move(outcome) : observed;
+  if (!is_usable) return observed;
+  return outcome;
 }
 
 std::optional<std::int64_t> smaller(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {

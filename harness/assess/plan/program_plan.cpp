@@ -336,6 +336,7 @@ class ProgramPlan final : public Plan {
 
   std::vector<Trial> role_trials() const {
     std::vector<Trial> trials = trials_of_voters(*observed_, profile_);
+    std::ranges::move(trials_of_late_rival(*observed_, profile_), std::back_inserter(trials));
     std::ranges::move(trials_of_waiter(Victim::first_waiter, *observed_, profile_),
                       std::back_inserter(trials));
     std::ranges::move(

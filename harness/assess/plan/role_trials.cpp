@@ -1,10 +1,12 @@
 #include "harness/assess/plan/role_trials.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/lock_use.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
 #include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -50,6 +52,49 @@ std::vector<Trial> trials_of_waiter(Victim role, const Outcome& observed, const 
                               {.fault = aim::fault_of("crash", {}, 500ms), .victim = role});
   trial.attempt_points = std::move(points);
   return {trial};
+}
+
+std::vector<Trial> trials_of_late_rival(const Outcome& observed, const Profile& profile) {
+  constexpr std::size_t most_points = 3;
+  const Record& record = observed.record;
+  std::vector<std::string> others = node_names(observed.scenario).clients;
+  if (!profile.reports_holds || !record.events || !profile.peers.empty() || others.size() < 3 ||
+      !record.cluster.groups.empty() || record.beliefs.front().end != BeliefEnd::released)
+    return {};
+  const Belief& hold = record.beliefs.front();
+  const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));
+  std::erase(others, holder);
+  const Duration pause = profile.type.tolerated_delay;
+  const WorldTime crash = hold.from + 10ms;
+  const auto restart_at = [&](const std::string& client, WorldTime start) {
+    return Fault{"crash", {client}, {.at = crash}, std::max<Duration>(start - crash, 1ms)};
+  };
+  // A new process takes the way of the first holder, until it is refused.
+  const std::vector<PointVisit>& visits = record.events->visits;
+  const std::set<std::string> attempt_points = attempt_points_in(record);
+  std::vector<Trial> trials;
+  bool has_begun = false;
+  for (const PointVisit& visit : visits) {
+    if (visit.at > hold.from || trials.size() == most_points) break;
+    if (visit.client != holder || !attempt_points.contains(visit.point) ||
+        !std::exchange(has_begun, true))
+      continue;
+    const auto earlier = std::ranges::count_if(visits, [&](const PointVisit& one) {
+      return one.client == others[0] && one.point == visit.point && one.at < crash;
+    });
+    const Trigger when{{}, visit.point, others[0], static_cast<std::uint32_t>(earlier + 1)};
+    Trial& trial =
+        trials.emplace_back(Trial{.scenario = observed.scenario,
+                                  .conditions = {conditions::short_pause, conditions::client_crash},
+                                  .reports_risks = false,
+                                  .is_optional = true});
+    trial.scenario.faults = {restart_at(others[0], hold.to - pause / 2),
+                             restart_at(others[1], hold.to + pause / 8),
+                             {"gc-pause", {"self"}, when, pause}};
+    trial.scenario.duration =
+        std::chrono::ceil<std::chrono::seconds>(hold.to.time_since_epoch() + 2 * pause);
+  }
+  return trials;
 }
 
 std::vector<Trial> trials_of_voters(const Outcome& observed, const Profile& profile) {

@@ -79,14 +79,7 @@ class PreconditionCheck {
     };
     if (rivalry.is_about_reported_hold && std::ranges::any_of(record_.beliefs, is_rival_hold))
       return true;
-    // A call that waits for a file lock becomes an event only when it returns.
-    const auto is_blocked_rival = [&](const PointVisit& visit) {
-      return visit.client != client && visit.kind == PointVisit::Kind::file_call &&
-             visit.at >= from && visit.at <= to && visit.event &&
-             !log_.events[*visit.event].locks.empty();
-    };
-    if (rivalry.is_about_reported_hold && std::ranges::any_of(log_.visits, is_blocked_rival))
-      return true;
+    if (rivalry.is_about_reported_hold && had_attempt_without_data(client, from, to)) return true;
     // A rival that works for its whole period without reaching the data was kept out.
     const bool had_time = rivalry.is_about_reported_hold || to - from >= rivalry.period;
     return std::ranges::any_of(requests_, [&](const Event* event) {
@@ -101,6 +94,22 @@ class PreconditionCheck {
       const bool is_blocked = end >= to && has_rows(event->protocol) && may_change(*event);
       return is_blocked || uses_any_of(*event, had_time ? written_ : rivalry.data);
     });
+  }
+
+  /// A file call that waits or is refused may name no data, and neither does a bare connection.
+  bool had_attempt_without_data(const std::string& client, WorldTime from, WorldTime to) const {
+    const auto is_lock_call = [&](const PointVisit& visit) {
+      if (visit.client == client || visit.kind != PointVisit::Kind::file_call || !visit.event ||
+          visit.at < from || visit.at > to)
+        return false;
+      const Event& call = log_.events[*visit.event];
+      return !call.locks.empty() || (call.result.is_error() && call.accesses.empty());
+    };
+    const auto asks_client = [&](const ObservedConnection& one) {
+      return one.client != client && one.server == client && one.closed >= from && one.closed <= to;
+    };
+    return std::ranges::any_of(log_.visits, is_lock_call) ||
+           std::ranges::any_of(log_.connections, asks_client);
   }
 
   /// A file call becomes an event when it returns.
