@@ -230,7 +230,7 @@ class ProgramPlan final : public Plan {
     if (observed_ && declared_permits(observed_->record) > 0 && profile_.has_invariants)
       names.emplace_back("leaked permits (counting them would break the invariants)");
     if (observed_ && has_turns(observed_->scenario.lock_settings, turns::once))
-      names.emplace_back("a stuck lock (the job runs only once)");
+      names.emplace_back("a stuck lock, and a second run of the job (turns=once)");
     if (!groups_.empty()) {
       std::vector<std::string> loads;
       std::ranges::transform(groups_, std::back_inserter(loads), &LoadGroup::loads);
@@ -298,7 +298,8 @@ class ProgramPlan final : public Plan {
     if (std::exchange(has_decided_on_rivals_, true) || !may_supply_rivals(*observed_)) return false;
     lacks_turns_ = lacks_turns(*observed_);
     // The clients of a cluster may need long to recover, which only its own checks allow for.
-    supplies_rivals_ = (lacks_turns_ || !is_cluster_) && !is_given(rival_interval_setting);
+    supplies_rivals_ = (lacks_turns_ || !is_cluster_) &&
+                       options_.base.lock_settings.duration(rival_interval_setting) == 0s;
     add_rivals(options_.base);
     if (!lacks_turns_) return false;
     profile_ = {.type = given_type_};

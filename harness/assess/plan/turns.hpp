@@ -15,7 +15,7 @@ bool lacks_turns(const Outcome& observed);
 /// The longest time between two rivals. It lets one come within each lease.
 Duration rival_interval_for(const LockType& type);
 
-/// Sets `attempts`, `period` and `turns`. A declared value of `turns` stays.
+/// Sets the attempts, the period and the turns. A declared value of `turns` stays.
 void add_learned_turns(Scenario& scenario, const Outcome& observed);
 
 }  // namespace lockstep::assess

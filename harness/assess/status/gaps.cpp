@@ -177,8 +177,9 @@ class EvidenceRules {
   Missing stall() const {
     if (findings_.stall.empty()) return std::nullopt;
     return Gap{GapKind::possible_deadlock, findings_.stall,
-               R"(Print {"wants": "job"} before each attempt, which shows whether a client waits. )"
-               "If the job must run only once, add --set turns=once."};
+               R"(Check that the lock is released. A client that prints {"wants": "job"} and then )"
+               "keeps waiting shows a stuck lock. If the job is meant to run only once, add "
+               "--set turns=once."};
   }
 
   Missing missing_trial() const {
