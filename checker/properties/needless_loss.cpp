@@ -54,7 +54,8 @@ std::optional<Verdict> loss_without_fault(const Case& judged) {
                     .explanation = fmt::format(
                         "{} lost the lock {} after {} without any fault, although {}", holder,
                         hold.lock, length_text(hold.to - hold.from),
-                        renewal != nullptr ? "it was sending renewals" : "its lease had not ended"),
+                        renewal != nullptr ? "it kept writing to the lock, as renewals do"
+                                           : "its lease had not ended"),
                     .witness = {{hold.from, holder, "acquires " + hold.lock}},
                     .at = hold.to};
     if (renewal != nullptr) verdict.witness.push_back({renewal->sent, holder, renewal->text});
