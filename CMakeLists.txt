@@ -97,6 +97,7 @@ lockstep_library(harness EXCEPT campaign DEPENDS lockstep::core lockstep::sim lo
   lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
 lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
+lockstep_embed(lockstep_harness node_hook_embedded lockstep::node_hook harness/analysis/*.mjs)
 lockstep_embed(lockstep_harness defects_embedded lockstep::catalog data/defects.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 

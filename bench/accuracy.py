@@ -31,6 +31,7 @@ from accuracy_scores import (
     is_generated,
     is_wrong_program,
     seconds_to_bug,
+    shows_function,
     summary_of,
 )
 
@@ -143,6 +144,7 @@ def score(options: argparse.Namespace, case: Json) -> Score:
         cpu_seconds=result["cpu_seconds"],
         seconds_to_bug=seconds_to_bug(result),
         found_at_random=result.get("found_at_random"),
+        shows_function=shows_function(case, result),
     )
 
 
@@ -172,6 +174,8 @@ def start_worker(scratch: str) -> None:
 
 def print_row(one: Score) -> None:
     remark = f"{one.grade}: {one.reason}" if one.reason else one.grade
+    if one.shows_function is False:
+        remark += "; the faulty function is not shown"
     print(f"{one.case['name']:48}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
 
 

@@ -17,6 +17,7 @@ CASE = {
         **dict.fromkeys(["name", "directory", "prepare", "cause", "source", "language"], TEXT),
         **dict.fromkeys(["arguments", "sample", "anomalies", "mechanisms", "packages"], WORDS),
         "files": WORDS,
+        "functions": WORDS,
         "statements": PATTERNS,
         "must_not_name": PATTERNS,
         "accepted": {"type": "array", "items": {"enum": list(WRONG_STATUS)}, "minItems": 1},

@@ -40,6 +40,7 @@ class Score:
     cpu_seconds: float = 0
     seconds_to_bug: float | None = None
     found_at_random: bool | None = None
+    shows_function: bool | None = None
 
     def surprise(self, expected_failures: dict[str, str]) -> str:
         """An error that is gone also counts, so that its return will be noticed."""
@@ -99,6 +100,15 @@ def grade(case: Json, result: Json) -> tuple[Grade, str]:
     return Grade.RIGHT, ""
 
 
+def shows_function(case: Json, result: Json) -> bool | None:
+    """Whether the first bug's code, or a caller that is shown with it, is the faulty function."""
+    if "functions" not in case or not bugs_in(result):
+        return None
+    places = bugs_in(result)[0].get("code", [])
+    shown = [one["function"] for place in places for one in (place, place["caller"])]
+    return any(function in shown for function in case["functions"])
+
+
 def counts_of(scores: list[Score]) -> list[Count]:
     wrong = [one for one in scores if is_wrong_program(one.case)]
     grades = [one.grade for one in scores]
@@ -106,6 +116,8 @@ def counts_of(scores: list[Score]) -> list[Count]:
     counts = [("bugs found", sum(one.status == "bug" for one in wrong), len(wrong))]
     counts += [(one, grades.count(one), len(scores)) for one in WRONG_STATUS.values()]
     counts += [(one, grades.count(one), causes) for one in CAUSE_GRADES if causes]
+    if lines := [one.shows_function for one in scores if one.shows_function is not None]:
+        counts.append(("faulty function", sum(lines), len(lines)))
     if Grade.NO_RESULT in grades:
         counts.append((Grade.NO_RESULT, grades.count(Grade.NO_RESULT), len(scores)))
     if any(one.found_at_random is not None for one in wrong):

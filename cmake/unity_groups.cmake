@@ -113,6 +113,9 @@ lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_s
   diagnosis/cause/cause_words diagnosis/cause/dependencies diagnosis/cause/damage
   diagnosis/cause/interruption diagnosis/cause/lock_gap diagnosis/cause/two_holders
   diagnosis/cause/race diagnosis/cause/units diagnosis/cause/waiting)
+lockstep_unity_group(reports diagnosis/cause/history_of_holds diagnosis/cause/history_of_waiting
+  diagnosis/cause/history_steps diagnosis/cause/lock_data diagnosis/cause/message_history
+  diagnosis/cause/request_code diagnosis/cause/missing_item diagnosis/code_excerpts)
 lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)

@@ -62,6 +62,7 @@ struct InvariantResult {
   std::string queries{};     // the text of its queries, which names the tables and keys
   std::string duplicate{};   // the item that an "at most once" found twice
   bool lacks_items = false;  // An "at least once" has missed some.
+  std::string missing{};     // the first of those
 };
 
 /// Whether each replica served a request again after the faults had ended.

@@ -86,8 +86,14 @@ struct DataAccess {
   std::optional<Field> earlier_than{};
   bool has_other_condition = false;  // than the equalities in `where`
   bool server_picks_rows = false;    // by a subquery or LIMIT, so `where` does not identify them
+  /// etcd's range of keys begins with `object`, and ends before this one. A zero byte is no limit.
+  std::string range_end{};
 
   bool writes() const { return kind != Kind::read; }
+  bool covers(const std::string& key) const {
+    const bool has_no_limit = range_end.size() == 1 && range_end.front() == '\0';
+    return key == object || (key > object && (has_no_limit || key < range_end));
+  }
 };
 
 struct LockOperation {

@@ -54,17 +54,26 @@ struct Freeze {
 
 /// An event of an earlier run of the same scenario, whose sender's stack is wanted.
 struct WantedStack {
+  static constexpr std::uint64_t any_thread = UINT64_MAX;
+
   std::size_t event = 0;
   std::string node;
   std::uint64_t thread = 0;  // ThreadId::thread
   WorldTime sent{};
 };
 
+/// Stacks are stored by Event::index. A message that only the trace has gets this plus its index.
+constexpr std::size_t first_traced_message = SIZE_MAX / 2;
+
 struct Inspection {
   std::vector<WantedStack> senders{};
   std::map<std::size_t, CallStack> stacks{};  // the result, by Event::index
   std::optional<Freeze> freeze{};
   bool may_disturb = false;  // A JVM is then made to print its threads.
+  /// A client whose threads are read at the time `sent`. A JVM or a Go program prints them instead.
+  std::optional<WantedStack> waiter{};
+  std::vector<CallStack> waiting_stacks{};  // the result
+  std::vector<std::string> variables{};     // "NAME=value", which replace those of the clients
 };
 
 }  // namespace lockstep

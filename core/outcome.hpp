@@ -105,6 +105,10 @@ struct Outcome {
   std::map<std::size_t, CallStack> stacks{};    // by Event::index; empty unless asked for
   std::shared_ptr<const Experiment> experiment{};  // null unless asked for
   GiveUpReason gave_up_because = GiveUpReason::other;
+  std::vector<CallStack> waiting_stacks{};  // of a client that has gone silent; with `stacks`
+  /// The hold that makes the run a bug, as an index into Record::beliefs. It is explained instead
+  /// of an earlier overlap that a fault excuses.
+  std::optional<std::size_t> faulty_hold{};
 };
 
 }  // namespace lockstep

@@ -67,13 +67,23 @@ class SessionEntryReader {
 
   /// Two servers may reply out of order, so only a delete that was sent after a creation hit it.
   void remove(const Event& event, const DataAccess& access) {
-    SessionEntry* const current = entry_at({store_, access.object}, event.sent);
+    std::vector<std::string> keys{access.object};
+    for (auto known = by_key_.upper_bound({store_, access.object});
+         known != by_key_.end() && known->first.first == store_ &&
+         access.covers(known->first.second);
+         ++known)
+      keys.push_back(known->first.second);
+    for (const std::string& key : keys) remove_key(event, key, access.has_effect);
+  }
+
+  void remove_key(const Event& event, const std::string& key, bool has_effect) {
+    SessionEntry* const current = entry_at({store_, key}, event.sent);
     for (SessionEntry* entry : own(event)) {
-      if (entry->key != access.object) continue;
+      if (entry->key != key) continue;
       entry->release = &event;
-      entry->was_released = access.has_effect && entry == current;
+      entry->was_released = has_effect && entry == current;
     }
-    if (access.has_effect && current != nullptr && current->release == nullptr &&
+    if (has_effect && current != nullptr && current->release == nullptr &&
         current->deleted_by == nullptr)
       current->deleted_by = &event;
   }

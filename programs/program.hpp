@@ -173,7 +173,7 @@ class Run {
   /// Called before each such call, which has no result yet. The program then yields.
   std::function<void(Env& env, const Event& call)> before_shared_file_call;
   bool previews_calls = false;    // see Tap::before_send
-  bool may_dump_threads = false;  // once, when the stack of a JVM is read
+  bool may_dump_threads = false;  // once, when the stack of a JVM or a Go program is read
   /// Called before a sync of a node's own file. The program then yields.
   std::function<void(Env& env)> before_sync;
   /// Called for each step of a SQLite transaction (core/sqlite_event.hpp).
@@ -243,6 +243,8 @@ class Run {
 
   /// The node's processes and files, without its name.
   FrozenNode state_of(NodeId node) const;
+  /// The stacks of the node's threads. A JVM or a Go program is made to print them instead.
+  std::vector<CallStack> stacks_of(NodeId node);
   /// Stops the node's processes in a way that lets a debugger attach. They cannot run again.
   void stop_for_debugger(NodeId node);
 

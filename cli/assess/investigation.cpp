@@ -81,10 +81,7 @@ void Investigation::explain() {
       reports::Diagnosis{.result = property + " was violated",
                          .cause = "The failure did not recur with the same seed, "
                                   "so the target is not deterministic."});
-  if (finding_.kind == FindingKind::bug && property == "belief-exclusion") {
-    if (const auto misconduct = assess::misconduct_behind(run_, found_.trial, type_))
-      explain_misconduct(*misconduct, run_, diagnosis);
-  }
+  if (const auto misconduct = misconduct_in(run_)) explain_misconduct(*misconduct, run_, diagnosis);
   if (type_.is_program && run_.trace.entries.empty() && diagnosis.fix.text.empty())
     diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
 }
@@ -120,6 +117,12 @@ std::string Investigation::command_for_risk(const std::string& lock) const {
   return "lockstep test" + words_of(request, true);
 }
 
+std::optional<assess::Misconduct> Investigation::misconduct_in(const Outcome& run) const {
+  if (finding_.kind != FindingKind::bug || reduction_.symptom().property != "belief-exclusion")
+    return std::nullopt;
+  return assess::misconduct_behind(run, found_.trial, type_);
+}
+
 /// Without the time for a run with a trace, the run that is at hand is explained.
 Outcome Investigation::explained_run() {
   const Bounds& bounds = context_.job.bounds;
@@ -130,6 +133,7 @@ Outcome Investigation::explained_run() {
     outcome = assess::run_traced(reduction_.scenario(), bounds);
   if (CancellationScope::is_cancelled()) outcome = *reduction_.outcome();
   outcome.kept_for = {reduction_.symptom().property};
+  if (const auto misconduct = misconduct_in(outcome)) outcome.faulty_hold = misconduct->hold;
   if (!outcome.failure.empty() || CancellationScope::is_cancelled() || context_.is_interrupted)
     return outcome;
   if (!type_.is_program) {

@@ -49,6 +49,7 @@ class Investigation {
 
  private:
   std::string command_for_risk(const std::string& lock) const;
+  std::optional<assess::Misconduct> misconduct_in(const Outcome& run) const;
   Outcome explained_run();
 
   InvestigationContext& context_;

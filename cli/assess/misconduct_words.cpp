@@ -2,31 +2,7 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
-#include "core/sorting.hpp"
-#include "harness/assess/status/grant_evidence.hpp"
-#include "reports/diagnosis/cause/cause.hpp"
-
 namespace lockstep {
-namespace {
-
-void add_last_renewal(const Belief& hold, const Outcome& run, reports::Diagnosis& diagnosis) {
-  constexpr std::string_view mark = "last renewal";
-  const ObservedGrant* const grant = assess::grant_of(hold, run.record);
-  if (grant == nullptr || grant->renewals.empty() ||
-      std::ranges::count(diagnosis.evidence, mark, &reports::StoryStep::mark) > 0)
-    return;
-  const Event& renewal = run.record.events->events[grant->renewals.back()];
-  reports::StoryStep step = reports::step_of(renewal, "", run);
-  step.mark = mark;
-  for (auto* steps : {&diagnosis.evidence, &diagnosis.steps}) {
-    steps->push_back(step);
-    sort_stably_by(*steps, &reports::StoryStep::at);
-  }
-}
-
-}  // namespace
 
 void explain_misconduct(const assess::Misconduct& misconduct, const Outcome& run,
                         reports::Diagnosis& diagnosis) {
@@ -39,7 +15,6 @@ void explain_misconduct(const assess::Misconduct& misconduct, const Outcome& run
         "another position of the hold, renewals did cover the slow work of {}.",
         holder, misconduct.other_renewal->client);
     diagnosis.fix = {.text = "Keep renewing the lease until the hold has ended."};
-    add_last_renewal(hold, run, diagnosis);
   }
   const bool names_mistake = diagnosis.mechanism.starts_with("renewal-");
   if (misconduct.kind != Kind::never_noticed || names_mistake) return;

@@ -96,7 +96,9 @@ void SerialTest::complete(reports::TestReport& report) const {
     report.failures[assess::overlapping_requests] = {FindingKind::risk,
                                                      std::string(not_serializable_risk)};
     if (result_.was_cut_short && !result_.experiment)
-      report.warnings.emplace_back("there was no time to find the cause, so raise --budget");
+      report.warnings.emplace_back(job_.budget && !report.was_interrupted
+                                       ? "there was no time to find the cause, so raise --budget"
+                                       : "the test ended before it had found the cause");
   }
   report_saved_comparisons(report);
 }

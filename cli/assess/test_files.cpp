@@ -9,7 +9,7 @@ namespace lockstep {
 std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory) {
   const reports::TestReport& report = finished.report;
   std::vector<OutputFile> files{{"test.json", test_json(report)},
-                                {"index.html", test_page(report)}};
+                                {"index.html", test_page(report, finished.runs)}};
   for (std::size_t i = 0; i < report.findings.size(); ++i) {
     const reports::TestFinding& finding = report.findings[i];
     if (finding.kind == FindingKind::note) continue;

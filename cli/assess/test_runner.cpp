@@ -161,11 +161,12 @@ class TestRun {
     const std::optional<std::string> reason = acceptance_of(job_, id);
     reports::Diagnosis diagnosis = reports::diagnose(*run).value_or(reports::Diagnosis());
     if (diagnosis.differences.empty()) diagnosis.differences = serial.differences();
-    if (!diagnosis.differences.empty()) {
-      diagnosis.fix.text +=
-          fmt::format("{}If the difference is harmless, add --accept {}.",
-                      diagnosis.fix.text.empty() ? "" : " ",
-                      shell_word(id + ":" + diagnosis.differences.front().object));
+    std::string accepted;
+    for (const DataDifference& one : diagnosis.differences)
+      accepted += " --accept " + shell_word(fmt::format("{}:{}", id, one.object));
+    if (!accepted.empty()) {
+      diagnosis.fix.text += fmt::format("{}If the difference is harmless, add{}.",
+                                        diagnosis.fix.text.empty() ? "" : " ", accepted);
     }
     return Explained{{.id = id,
                       .kind = FindingKind::risk,

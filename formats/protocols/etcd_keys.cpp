@@ -124,6 +124,7 @@ class EtcdEffects {
       const std::int64_t count = reply == nullptr ? 0 : reply->remove().count();
       event_.accesses.push_back(
           {DataAccess::Kind::remove, operation.remove().key(), count > 0, guard.exists});
+      event_.accesses.back().range_end = operation.remove().end();
       if (reply != nullptr) note(fmt::format("{} deleted", count), count > 0);
     } else if (!guard.is_refused) {
       event_.accesses.push_back({.object = operation.get().key()});

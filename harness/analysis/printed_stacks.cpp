@@ -5,98 +5,106 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <iomanip>
 #include <limits>
 #include <sstream>
 
 #include "core/events.hpp"
 #include "core/order.hpp"
-#include "core/program_settings.hpp"
+#include "core/packages.hpp"
+#include "harness/analysis/thread_dumps.hpp"
 #include "harness/run.hpp"
+#include "node_hook_embedded.hpp"
 
 namespace lockstep {
 namespace {
 
-using Frames = std::vector<SourceLine>;
+/// A runtime needs less than this to print its threads.
+constexpr Duration time_to_dump = 500ms;
 
-constexpr std::string_view printed_stack_prefix = "lockstep-stack";
-
-/// Before each write to a socket, it prints the program's own frames. A driver may write in a later
-/// tick, which then has the frames that scheduled it.
-constexpr std::string_view node_hook = R"js(
-import hooks from 'node:async_hooks'; import fs from 'node:fs'; import net from 'node:net';
-const key = Symbol();
-function frames() {
-  const saved = [Error.stackTraceLimit, Error.prepareStackTrace];
-  [Error.stackTraceLimit, Error.prepareStackTrace] = [100, (error, sites) => sites];
-  const sites = new Error().stack;
-  [Error.stackTraceLimit, Error.prepareStackTrace] = saved;
-  const own = []; let library = '';
-  for (const site of sites) {
-    const name = site.getFileName() || '';
-    const file = name.startsWith('file://') ? decodeURI(name.slice(7)) : name;
-    const installed = /^.*\/(?:node_modules|nodejs)\/((?:@[^/]+\/)?[^/]+)/.exec(file);
-    if (installed) library = installed[1];
-    else if (file.startsWith('/') && own.length < 5)
-      own.push([file, site.getLineNumber(), site.getFunctionName() || '', library]);
-  }
-  return own.flat().map(one => JSON.stringify(one)).join(' ') ||
-    hooks.executionAsyncResource()[key] || '';
-}
-hooks.createHook({init(id, type, trigger, resource) {
-  if (type === 'TickObject' || type === 'Immediate') resource[key] = frames();
-}}).enable();
-for (const method of ['_write', '_writev']) {
-  const original = net.Socket.prototype[method];
-  net.Socket.prototype[method] = function (...all) {
-    if (this.fd === undefined) fs.writeSync(2, 'lockstep-stack ' + frames() + '\n');
-    return original.apply(this, all);
-  };
-})js";
-
-SourceLine with_source_text(SourceLine frame) {
-  std::ifstream in(frame.file);
-  for (int i = 1; i < frame.line; ++i) in.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
-  std::getline(in >> std::ws, frame.text);
-  if (frame.text.ends_with('\r')) frame.text.pop_back();  // house: a source file's line
-  return frame;
+Outcome traced_replay(const Outcome& outcome, Inspection& inspection, const Bounds& bounds,
+                      std::optional<WorldTime> horizon = {}) {
+  RunOptions options{.trace = true,
+                     .judge = false,
+                     .event_limit = bounds.events,
+                     .check_cpu_time = false,
+                     .inspection = &inspection};
+  options.horizon = horizon;
+  return run(outcome.scenario, options);
 }
 
-Scenario with_node_hook(Scenario scenario) {
-  std::string variables =
-      scenario.lock_settings.text("env") + " NODE_OPTIONS=--import=data:text/javascript,";
-  for (const char letter : node_hook)
-    variables += std::isalnum(static_cast<unsigned char>(letter)) != 0
-                     ? std::string(1, letter)
-                     : fmt::format("%{:02X}", int{letter});
-  scenario.lock_settings.put("env", variables);
-  return scenario;
+std::string log_of_node(const Outcome& outcome, const std::string& node) {
+  const auto log = std::ranges::find(outcome.logs, node, &NodeLog::node);
+  return log == outcome.logs.end() ? "" : log->text;
 }
 
-/// For each request of the same node and shape, the line that was printed before it.
-std::vector<std::string> lines_before(const Event& wanted, const EventLog& log) {
-  std::vector<std::string> lines;
-  std::string last;
+std::string node_options_with_hook() {
+  std::string variable = "NODE_OPTIONS=--import=data:text/javascript,";
+  for (const char letter : node_hook::node_stack_hook_mjs)
+    variable += std::isalnum(static_cast<unsigned char>(letter)) != 0
+                    ? std::string(1, letter)
+                    : fmt::format("%{:02X}", int{letter});
+  return variable;
+}
+
+/// A request, with the shape of the client's request before it, and the stack printed for it.
+struct PrintedRequest {
+  const Event* event = nullptr;
+  std::string_view previous_shape{};
+  std::string main_script{};
+  std::vector<SourceLine> frames{};
+};
+
+/// The client's requests that are like `wanted`.
+std::vector<PrintedRequest> requests_like(const Event& wanted, const EventLog& log) {
+  std::vector<PrintedRequest> found;
+  PrintedRequest next;
   for (const Event& event : log.events) {
     if (event.client != wanted.client) continue;
-    if (event.protocol == Protocol::output && event.shape.starts_with(printed_stack_prefix))
-      last = event.shape.substr(printed_stack_prefix.size());
-    if (event.protocol == wanted.protocol && event.shape == wanted.shape) lines.push_back(last);
+    if (event.protocol != Protocol::output) {
+      next.event = &event;
+      if (event.shape == wanted.shape && event.script == wanted.script) found.push_back(next);
+      if (!is_preamble(event)) next.previous_shape = event.shape;
+      continue;
+    }
+    std::istringstream words(event.shape);
+    std::string kind;
+    words >> kind;
+    if (kind == "lockstep-stack") {
+      words >> std::quoted(next.main_script);
+      next.frames.clear();
+    } else if (SourceLine frame; kind == "lockstep-frame" && words >> std::quoted(frame.file) >>
+                                                                 frame.line >>
+                                                                 std::quoted(frame.function)) {
+      next.frames.push_back(std::move(frame));
+    }
   }
-  return lines;
+  return found;
 }
 
-/// A frame names only its class and the last part of its file's name.
-std::string source_file_of(const std::string& method, const std::string& file,
-                           const std::vector<std::string>& sources) {
-  std::string package = method.substr(0, method.rfind('.'));
-  package.erase(package.rfind('.') + 1);
-  std::ranges::replace(package, '.', '/');
-  const std::string ending = fmt::format("/{}{}", package, file);
-  const auto found =
-      std::ranges::find_if(sources, [&](const std::string& one) { return one.ends_with(ending); });
-  return found == sources.end() ? "" : *found;
+/// The hook changes the timing, which only a directed run does not depend on. In other runs, the
+/// frames count as far as all requests in the same situation have them.
+std::optional<PrintedRequest> printed_for(const Event& event, const Outcome& outcome,
+                                          const EventLog& replay) {
+  const std::vector<PrintedRequest> originals = requests_like(event, *outcome.record.events);
+  const auto original = std::ranges::find(originals, &event, &PrintedRequest::event);
+  std::vector<PrintedRequest> printed = requests_like(event, replay);
+  if (original == originals.end() || printed.empty()) return std::nullopt;
+  if (is_directed(outcome.scenario)) {
+    const auto position = static_cast<std::size_t>(original - originals.begin());
+    return position < printed.size() ? std::optional(printed[position]) : std::nullopt;
+  }
+  const auto differs = [&](const PrintedRequest& one) {
+    return one.previous_shape != original->previous_shape;
+  };
+  if (!std::ranges::all_of(printed, differs)) std::erase_if(printed, differs);
+  PrintedRequest common = printed.front();
+  for (const PrintedRequest& other : printed) {
+    std::erase_if(common.frames, [&](const SourceLine& frame) {
+      return std::ranges::count(other.frames, frame) == 0;
+    });
+  }
+  return common;
 }
 
 std::vector<std::string> files_below(const std::string& directory) {
@@ -113,81 +121,64 @@ std::vector<std::string> files_below(const std::string& directory) {
   return files;
 }
 
-/// A thread's heading has "nid=0x1f" or "nid=31", and each frame is "at a.B.c(B.java:12)".
-Frames frames_in_thread_dump(const std::string& log, int thread,
-                             const std::vector<std::string>& sources) {
-  Frames frames;
-  std::istringstream lines(log);
-  bool is_wanted = false;
-  for (std::string line; std::getline(lines, line);) {
-    if (const std::size_t id = line.find(" nid="); id != std::string::npos) {
-      int number = 0;
-      std::istringstream(line.substr(id + 5)) >> std::setbase(0) >> number;
-      is_wanted = number == thread;
-    }
-    const std::size_t at = line.find("at ");
-    if (!is_wanted || at == std::string::npos) continue;
-    std::istringstream parts(line.substr(at + 3));
-    SourceLine frame;
-    if (!(std::getline(std::getline(parts, frame.function, '('), frame.file, ':') >> frame.line))
-      continue;
-    frame.file = source_file_of(frame.function, frame.file, sources);
-    frame.function.erase(0, frame.function.rfind('.') + 1);
-    if (!frame.file.empty()) frames.push_back(with_source_text(std::move(frame)));
-  }
-  return frames;
+std::vector<CallStack> jvm_threads_of(const Outcome& replay, const std::string& node) {
+  return threads_of_jvm(log_of_node(replay, node),
+                        files_below(replay.scenario.lock_settings.text("directory")));
 }
 
 }  // namespace
 
 void add_node_frames(Outcome& outcome, const Bounds& bounds) {
   const auto is_of_node = [](const auto& one) { return one.second.runtime == "node"; };
-  if (!runs_deployment(outcome.scenario) || std::ranges::none_of(outcome.stacks, is_of_node))
-    return;
-  const Outcome replay =
-      run(with_node_hook(outcome.scenario),
-          {.trace = true, .judge = false, .event_limit = bounds.events, .check_cpu_time = false});
-  const std::deque<Event>& events = outcome.record.events->events;
+  if (std::ranges::none_of(outcome.stacks, is_of_node)) return;
+  Inspection inspection{.variables = {node_options_with_hook()}};
+  const Outcome replay = traced_replay(outcome, inspection, bounds);
   for (auto& [index, stack] : outcome.stacks) {
-    if (stack.runtime != "node" || !replay.record.events) continue;
-    const Event& event = events[index];
-    const std::vector<std::string> lines = lines_before(event, *replay.record.events);
-    auto earlier = static_cast<std::size_t>(std::ranges::count_if(events, [&](const Event& one) {
-      return one.index < event.index && one.client == event.client && one.shape == event.shape;
-    }));
-    // The hook changes the timing, which only a directed run does not depend on.
-    if (!is_directed(outcome.scenario))
-      earlier =
-          std::ranges::adjacent_find(lines, std::not_equal_to()) == lines.end() ? 0 : lines.size();
-    std::istringstream words(earlier < lines.size() ? lines[earlier] : "");
-    for (SourceLine frame; words >> std::quoted(frame.file) >> frame.line >>
-                           std::quoted(frame.function) >> std::quoted(frame.library);)
-      stack.frames.push_back(with_source_text(frame));
+    if (stack.runtime != "node" || !replay.record.events || index >= first_traced_message) continue;
+    const std::optional<PrintedRequest> printed =
+        printed_for(outcome.record.events->events[index], outcome, *replay.record.events);
+    if (!printed) continue;
+    // If the program is itself an installed package, that package is its own code.
+    const auto is_in_project = [](const SourceLine& frame) { return !is_in_library(frame.file); };
+    const std::string application =
+        std::ranges::any_of(printed->frames, is_in_project) ? "" : package_of(printed->main_script);
+    for (const SourceLine& frame : printed->frames)
+      add_outer_frame(frame, package_of(frame.file) == application, stack);
   }
 }
 
-void add_jvm_frames(Outcome& outcome, std::size_t event, const Bounds& bounds) {
-  const auto stack = outcome.stacks.find(event);
-  if (stack == outcome.stacks.end() || stack->second.runtime != "java" ||
-      !stack->second.frames.empty())
+void add_dumped_frames(Outcome& outcome, const WantedStack& request, const Bounds& bounds) {
+  const auto found = outcome.stacks.find(request.event);
+  if (found == outcome.stacks.end()) return;
+  CallStack& stack = found->second;
+  const bool is_go = stack.runtime == "go";
+  if ((!is_go && stack.runtime != "java") || !stack.frames.empty() || !stack.installed.empty())
     return;
-  const Event& request = outcome.record.events->events[event];
   // The trace changes the numbers of the events, so the time and the thread identify this one.
-  Inspection inspection{.senders = {{std::numeric_limits<std::size_t>::max(), request.client,
-                                     request.sender.thread, request.sent}},
-                        .may_disturb = true};
-  RunOptions options{.trace = true,
-                     .judge = false,
-                     .event_limit = bounds.events,
-                     .check_cpu_time = false,
-                     .inspection = &inspection};
-  options.horizon = request.sent + 500ms;
-  const Outcome replay = run(outcome.scenario, options);
-  const auto log = std::ranges::find(replay.logs, request.client, &NodeLog::node);
-  if (log == replay.logs.end()) return;
-  stack->second.frames =
-      frames_in_thread_dump(log->text, stack->second.thread,
-                            files_below(outcome.scenario.lock_settings.text("directory")));
+  Inspection inspection{.senders = {request}, .may_disturb = true};
+  inspection.senders.front().event = std::numeric_limits<std::size_t>::max();
+  const Outcome replay = traced_replay(outcome, inspection, bounds, request.sent + time_to_dump);
+  const std::vector<CallStack> threads = is_go ? goroutines_in(log_of_node(replay, request.node))
+                                               : jvm_threads_of(replay, request.node);
+  const auto is_sender = [&](const CallStack& one) {
+    return one.thread == (is_go ? goroutine_in_syscall : stack.thread) &&
+           (!one.frames.empty() || !one.installed.empty());
+  };
+  if (std::ranges::count_if(threads, is_sender) != 1) return;
+  stack = *std::ranges::find_if(threads, is_sender);
+  stack.runtime = is_go ? "go" : "java";
+  if (stack.frames.empty()) add_requester(threads, stack);
+}
+
+void add_waiting_stacks(Outcome& outcome, const std::string& client, const Bounds& bounds) {
+  Inspection inspection{
+      .waiter = {{.node = client, .sent = outcome.record.ended_at - time_to_dump}}};
+  const Outcome replay = traced_replay(outcome, inspection, bounds);
+  std::vector<CallStack>& stacks = outcome.waiting_stacks = inspection.waiting_stacks;
+  if (std::ranges::count(stacks, "java", &CallStack::runtime) > 0)
+    stacks = jvm_threads_of(replay, client);
+  if (std::ranges::count(stacks, "go", &CallStack::runtime) > 0)
+    stacks = goroutines_in(log_of_node(replay, client));
 }
 
 }  // namespace lockstep

@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "core/cut.hpp"
+#include "core/secret_fields.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep::directed {
@@ -16,19 +17,30 @@ namespace {
 constexpr std::size_t most_shown_items = 3;
 constexpr std::size_t most_shown_fields = 4;
 
-/// The items with this sign. Of a wide row, the fields in which all items agree are left out.
+/// Leaves out what says nothing about the difference: a field in which both runs agree, unless it
+/// identifies the row, and a null that no other item has a value for.
+bool shows_difference(const std::pair<const std::string, std::string>& field,
+                      const ItemCounts& items) {
+  const auto agrees = [&](const auto& item) { return std::ranges::count(item.first, field) > 0; };
+  if (!std::ranges::all_of(items, agrees)) return true;
+  const auto is_surplus = [](const auto& item) { return item.second > 0; };
+  const bool is_changed =
+      std::ranges::any_of(items, is_surplus) && !std::ranges::all_of(items, is_surplus);
+  return is_changed ? field.first == "id" || field.first == "key" : field.second != "null";
+}
+
+/// The items with this sign.
 std::string items_text(const ItemCounts& items, int sign) {
   std::vector<std::string> texts;
   for (const auto& [fields, count] : items) {
     if (count * sign <= 0) continue;
     std::vector<std::string> parts;
     for (const auto& field : fields) {
-      const auto has_field = [&](const auto& item) {
-        return std::ranges::count(item.first, field) > 0;
-      };
-      const bool is_common = items.size() > 1 && std::ranges::all_of(items, has_field);
-      if (!is_common || fields.size() <= most_shown_fields)
-        parts.push_back(field.first + " = " + cut(field.second, 40));
+      if (!shows_difference(field, items)) continue;
+      const auto& [name, value] = field;
+      const bool is_secret = value != "null" && is_secret_field(name, value);
+      parts.push_back(name + " = " +
+                      (is_secret ? "(hidden)" : cut(without_secret_literals(value), 40)));
     }
     if (parts.size() > most_shown_fields) {
       // Of a long response, the status says the most.
@@ -36,7 +48,8 @@ std::string items_text(const ItemCounts& items, int sign) {
       parts.resize(most_shown_fields);
       parts.emplace_back("...");
     }
-    if (fields.empty()) parts.emplace_back("a row whose values are not compared");
+    if (parts.empty())
+      parts.emplace_back(fields.empty() ? "a row whose values are not compared" : "no values");
     texts.push_back(fmt::format("{}({})",
                                 count * sign > 1 ? fmt::format("{} times ", count * sign) : "",
                                 fmt::join(parts, ", ")));

@@ -28,6 +28,16 @@ SourceLine frame_at(std::string place, std::string function) {
   return {std::move(place), before != 0 ? before : last, std::move(function)};
 }
 
+/// Before version 3.11, Python knows only a thread's pthread_t. That is the address of the record
+/// which has the word for pthread_join. The main thread is listed last.
+bool is_python_thread(const nlohmann::json& listed, ThreadNumbers thread, bool is_last) {
+  constexpr std::uint64_t largest_record = 4096;
+  const nlohmann::json& id = listed.at("os_thread_id");
+  if (!id.is_null()) return id == thread.on_host || id == thread.in_node;
+  if (thread.join_word == 0) return is_last;
+  return thread.join_word - listed.at("thread_id").get<std::uint64_t>() < largest_record;
+}
+
 }  // namespace
 
 std::vector<SourceLine> frames_of_py_spy(const std::string& json, ThreadNumbers thread) {
@@ -35,8 +45,7 @@ std::vector<SourceLine> frames_of_py_spy(const std::string& json, ThreadNumbers 
   try {
     const nlohmann::json threads = nlohmann::json::parse(json);
     for (const nlohmann::json& one : threads) {
-      const nlohmann::json& id = one.at("os_thread_id");
-      if (threads.size() > 1 && id != thread.on_host && id != thread.in_node) continue;
+      if (threads.size() > 1 && !is_python_thread(one, thread, &one == &threads.back())) continue;
       for (const nlohmann::json& frame : one.at("frames")) {
         frames.push_back({frame.at("filename"), frame.at("line"), frame.at("name")});
       }
@@ -56,8 +65,8 @@ std::vector<SourceLine> frames_of_rbspy(const std::string& text, ThreadNumbers) 
   for (std::string line; std::getline(lines, line);) {
     const std::size_t at = line.find(separator);
     if (at == std::string::npos) continue;
-    frames.push_back(frame_at(line.substr(at + separator.size()),
-                              line.substr(0, at) + ", which ends on this line"));
+    frames.push_back(
+        frame_at(line.substr(at + separator.size()), line.substr(0, at) + ends_on_this_line));
   }
   std::ranges::reverse(frames);
   return frames;

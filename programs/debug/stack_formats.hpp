@@ -1,6 +1,7 @@
 #pragma once
 // Reads the output of the tools that print the stack of another process.
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@ namespace lockstep::programs {
 struct ThreadNumbers {
   int on_host = 0;
   int in_node = 0;
+  std::uint64_t join_word = 0;  // Thread::clear_at_exit, which is zero for the main thread
 };
 
 // Each returns the frames of the thread, innermost first, with the paths that the tool printed.

@@ -1,4 +1,4 @@
-// Reads the stack of a thread that is about to send a request, with the usual tool for its runtime.
+// Reads the stacks of threads that send or wait, with the usual tool for their runtime.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include <csignal>
+#include "core/packages.hpp"
 #include "programs/debug/interruption.hpp"
 #include "programs/debug/php_stack.hpp"
 #include "programs/debug/stack_formats.hpp"
@@ -21,14 +22,13 @@ struct StackTool {
   std::string_view command;  // followed by the ID of the process, or of a native thread
   std::vector<SourceLine> (*frames_of)(const std::string& output, ThreadNumbers thread);
   std::string_view help;
-  bool has_exact_lines = true;
 };
 
 constexpr StackTool stack_tools[] = {
     {"python", "py-spy dump --nonblocking --json --pid", frames_of_py_spy,
      "install py-spy (pip install py-spy)"},
     {"ruby", "rbspy snapshot --nonblocking --pid", frames_of_rbspy,
-     "install rbspy (cargo install rbspy)", false},
+     "install rbspy (cargo install rbspy)"},
     {"", "eu-stack --source --inlines -1 -p", frames_of_eu_stack,
      "install eu-stack (apt-get install elfutils)"},
 };
@@ -42,41 +42,11 @@ const StackTool* tool_for(const fs::path& executable) {
   return tool->runtime.empty() && is_foreign ? nullptr : tool;
 }
 
-bool is_in_library(const std::string& file) {
-  constexpr std::string_view directories[] = {"-packages/", "/gems/",      "/vendor/",
-                                              "/pkg/mod/",  "/lib/python", "/lib/ruby/",
-                                              "/.cargo/",   "/go/src/",    "/rustc/"};
-  return std::ranges::any_of(
-      directories, [&](std::string_view part) { return file.find(part) != std::string::npos; });
-}
-
-/// The name of the installed package that has the file; empty for any other file.
-std::string package_of(const std::string& file) {
-  for (const std::string_view directory : {"-packages/", "/gems/", "/vendor/", "/pkg/mod/"}) {
-    const std::size_t at = file.rfind(directory);
-    if (at == std::string::npos) continue;
-    const std::string rest = file.substr(at + directory.size());
-    const std::string name = rest.substr(0, rest.find(directory == "/pkg/mod/" ? '@' : '/'));
-    return name.ends_with(".py") ? name.substr(0, name.size() - 3) : name;
-  }
-  return "";
-}
-
 /// The script that pip writes for a package's command has none of the application's code.
 bool is_launcher(const fs::path& file) {
   std::error_code absent;
   return fs::exists(file.parent_path().parent_path() / "pyvenv.cfg", absent) &&
          file.parent_path().filename() == "bin";
-}
-
-std::string line_of_file(const std::string& file, int number) {
-  std::ifstream in(file);
-  std::string line;
-  for (int i = 0; i < number; ++i) {
-    if (!std::getline(in, line)) return "";
-  }
-  line.erase(line.find_last_not_of(" \t\r") + 1);
-  return line.substr(std::min(line.find_first_not_of(" \t"), line.size()));
 }
 
 /// The working directory, and those of the scripts that the command line names.
@@ -104,39 +74,51 @@ bool is_own_frame(const SourceLine& frame, const std::vector<std::string>& direc
 }
 
 CallStack sorted_frames(std::vector<SourceLine> frames, const fs::path& directory,
-                        const std::vector<std::string>& directories, bool has_exact_lines) {
+                        const std::vector<std::string>& directories) {
   CallStack stack;
   for (SourceLine& frame : frames) {
     frame.file = (directory / frame.file).lexically_normal();
-    frame.library = package_of(frame.file);
     const bool is_own = is_own_frame(frame, directories);
-    if (!is_own && frame.library.empty()) continue;
-    if (has_exact_lines) frame.text = line_of_file(frame.file, frame.line);
-    if (is_own && stack.frames.empty() && !stack.installed.empty())
-      frame.library = stack.installed.back().library;
-    (is_own ? stack.frames : stack.installed).push_back(std::move(frame));
+    add_outer_frame(std::move(frame), is_own, stack);
   }
   return stack;
 }
 
+fs::path link_of(Kernel& kernel, const Process& process, std::string_view name) {
+  return kernel.files().paths().read_proc_link(fmt::format("/proc/{}/{}", process.pid, name));
+}
+
+/// The Go linker puts a note with the build ID near the start (src/cmd/internal/buildid/note.go).
+bool is_go_program(const Process& process) {
+  constexpr std::string_view note("\x04\0\0\0Go\0\0", 8);
+  std::string start(std::size_t{32} << 10, '\0');
+  std::ifstream(fmt::format("/proc/{}/exe", process.pid)).read(start.data(), std::ssize(start));
+  return start.find(note) != std::string::npos;
+}
+
+/// A JVM and the Go runtime print all their threads when they get this signal.
+void request_thread_dump(Kernel& kernel, const Process& process) {
+  ::kill(process.pid, SIGQUIT);
+  kernel.signal_sent();
+  kernel.wake_ready_threads();
+}
+
 CallStack stack_of(Kernel& kernel, Thread& thread) {
   const Process& process = *thread.process;
-  const auto link = [&](std::string_view name) -> fs::path {
-    return kernel.files().paths().read_proc_link(fmt::format("/proc/{}/{}", process.pid, name));
-  };
-  const std::string name = link("exe").filename();
-  if (name == "java" && std::exchange(kernel.shared_run().may_dump_threads, false)) {
+  const fs::path executable = link_of(kernel, process, "exe");
+  const std::string name = executable.filename();
+  if ((name == "java" || is_go_program(process)) &&
+      std::exchange(kernel.shared_run().may_dump_threads, false)) {
     thread.stall = 1s;  // It stays in this statement until the dump is complete.
     thread.progress.must_yield = true;
-    ::kill(process.pid, SIGQUIT);
-    kernel.signal_sent();
-    kernel.wake_ready_threads();
+    request_thread_dump(kernel, process);
+    return {};
   }
   if (name == "java" || name == "node") return {.runtime = name, .thread = node_pid_of(thread.tid)};
-  const fs::path directory = link("cwd");
+  const fs::path directory = link_of(kernel, process, "cwd");
   std::vector<std::string> directories = own_directories(process.pid, directory);
-  if (name.starts_with("php")) return sorted_frames(frames_of_php(thread), directory, {}, true);
-  const StackTool* const tool = tool_for(link("exe"));
+  if (name.starts_with("php")) return sorted_frames(frames_of_php(thread), directory, {});
+  const StackTool* const tool = tool_for(executable);
   if (tool == nullptr) return {};
   std::vector<std::string> command;
   std::istringstream words{std::string(tool->command)};
@@ -145,17 +127,55 @@ CallStack stack_of(Kernel& kernel, Thread& thread) {
   const std::optional<std::string> output = run_beside(kernel, process, std::move(command));
   if (!output) return {.help = std::string(tool->help)};
   if (tool->runtime.empty()) directories.clear();
-  return sorted_frames(tool->frames_of(*output, {thread.tid, node_pid_of(thread.tid)}), directory,
-                       directories, tool->has_exact_lines);
+  return sorted_frames(
+      tool->frames_of(*output, {thread.tid, node_pid_of(thread.tid), thread.clear_at_exit}),
+      directory, directories);
+}
+
+/// Each thread needs its own run of the tool.
+std::vector<CallStack> stacks_of_threads(Kernel& kernel, const Process& process,
+                                         const Thread* except) {
+  constexpr std::size_t most_threads = 8;
+  std::vector<CallStack> stacks;
+  for (const std::unique_ptr<Thread>& thread : kernel.threads()) {
+    if (thread->process != &process || thread->exited || thread.get() == except) continue;
+    if (stacks.size() < most_threads) stacks.push_back(stack_of(kernel, *thread));
+  }
+  return stacks;
 }
 
 }  // namespace
+
+std::vector<CallStack> Run::stacks_of(NodeId node) {
+  const Machine* const machine = machines_ ? machines_->find(node) : nullptr;
+  std::vector<CallStack> stacks;
+  if (machine == nullptr || machine->kernel == nullptr) return stacks;
+  Kernel& kernel = *machine->kernel;
+  kernel.start().finish("its stack is read");
+  for (const std::unique_ptr<Process>& process : kernel.processes()) {
+    if (process->exited) continue;
+    const bool is_jvm = link_of(kernel, *process, "exe").filename() == "java";
+    if (is_jvm || is_go_program(*process)) {
+      request_thread_dump(kernel, *process);
+      stacks.push_back({.runtime = is_jvm ? "java" : "go"});
+    } else {
+      std::ranges::move(stacks_of_threads(kernel, *process, nullptr), std::back_inserter(stacks));
+    }
+  }
+  return stacks;
+}
 
 void Kernel::announce_request(Thread& thread) {
   if (!run_.before_request) return;
   run_.before_request(env_, {thread.process->node_pid, thread.serial}, [&] {
     start_->finish("its stack is read");
-    return finished_ ? CallStack() : stack_of(*this, thread);
+    CallStack stack = finished_ ? CallStack() : stack_of(*this, thread);
+    if (finished_ || !stack.frames.empty()) return stack;
+    // A goroutine that waits has no thread, and elfutils 0.188 finds no lines of Go 1.25 or later.
+    if (is_go_program(*thread.process)) return CallStack{.runtime = "go"};
+    if (!stack.installed.empty())
+      add_requester(stacks_of_threads(*this, *thread.process, &thread), stack);
+    return stack;
   });
 }
 

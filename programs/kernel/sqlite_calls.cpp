@@ -15,6 +15,7 @@ namespace {
 constexpr off_t pending_byte = 0x4000'0000;
 constexpr off_t reserved_byte = pending_byte + 1;
 constexpr off_t shared_bytes = pending_byte + 2;
+constexpr off_t shared_size = 510;
 // The locks on the -shm file.
 constexpr off_t wal_write_byte = 120;
 constexpr off_t first_wal_read_byte = 123;
@@ -44,13 +45,32 @@ std::string step_of_wal_lock(const struct flock& lock, bool is_writer) {
   return is_read && !is_writer ? "READ" : "";
 }
 
-/// A reader begins by testing the pending byte. A writer ends by weakening its locks.
-std::string step_of_database_lock(const struct flock& lock, const Location& file, bool is_writer) {
+bool locks_description(int command) {
+  return command == F_OFD_SETLK || command == F_OFD_SETLKW;
+}
+
+/// A reader begins by locking the pending byte. With locks of open file descriptions, as in
+/// vfs/os_ofd.go of ncruces/go-sqlite3, it only tests that byte, and then locks the shared ones.
+bool begins_access(const struct flock& lock, int command) {
+  return locks_description(command) ? lock.l_start == shared_bytes && lock.l_len == shared_size
+                                    : lock.l_start == pending_byte && lock.l_len == 1;
+}
+
+/// A writer ends by weakening its locks.
+std::string step_of_database_lock(const struct flock& lock, int command, const Location& file,
+                                  bool is_writer) {
   if (is_writer && lock.l_type != F_WRLCK) return "UNLOCK";
   if (is_writer) return lock.l_start == shared_bytes ? "EXCLUSIVE" : "";
   if (lock.l_type == F_WRLCK && lock.l_start == reserved_byte) return "LOCK";
-  const bool is_read = lock.l_type == F_RDLCK && lock.l_start == pending_byte;
+  const bool is_read = lock.l_type == F_RDLCK && begins_access(lock, command);
   return is_read && !is_in_wal_mode(file) ? "READ" : "";
+}
+
+/// Lockstep shares the program's open file description, so its own locks are not in the way.
+bool would_fail(struct flock lock, int command, const Location& file, int pid) {
+  if (command == F_SETLK) return find_lock_holder(file, lock, pid) != 0;
+  return command == F_OFD_SETLK && lock.l_type != F_UNLCK &&
+         ::fcntl(file.base.number(), F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
 }  // namespace
@@ -111,18 +131,19 @@ bool SqliteCalls::report(Thread& thread, Event event) {
 void SqliteCalls::before_fcntl(Thread& thread, const Location& file) {
   const int command = thread.integer(1);
   if (!kernel_.shared_run().on_sqlite_call || !file.is_writable() ||
-      (command != F_SETLK && command != F_SETLKW))
+      (command != F_SETLK && command != F_SETLKW && !locks_description(command)))
     return;
   const auto lock = thread.peek<struct flock>(thread.argument(2));
-  const bool opens = lock.l_start == pending_byte && lock.l_len == 1;
+  const bool opens = begins_access(lock, command);
   if (!opens && databases_.empty()) return;
   const File locked = file_of(thread, file);
   if (opens) databases_.insert(locked.database);
   if (!databases_.contains(locked.database)) return;
   const std::pair<const Process*, std::string> key(thread.process, locked.database + locked.suffix);
   const bool is_wal = !locked.suffix.empty();
-  const std::string step = is_wal ? step_of_wal_lock(lock, writers_.contains(key))
-                                  : step_of_database_lock(lock, file, writers_.contains(key));
+  const std::string step = is_wal
+                               ? step_of_wal_lock(lock, writers_.contains(key))
+                               : step_of_database_lock(lock, command, file, writers_.contains(key));
   if (step.empty()) return;
   // Each journal mode commits with another call, but all of them advance this counter.
   const std::string counter = is_wal ? "" : change_counter_of(file);
@@ -131,7 +152,7 @@ void SqliteCalls::before_fcntl(Thread& thread, const Location& file) {
     kernel_.shared_run().on_sqlite_call(kernel_.env(), event_for(thread, locked, "COMMIT"));
   }
   Event event = event_for(thread, locked, step);
-  const bool is_busy = command == F_SETLK && find_lock_holder(file, lock, thread.process->pid) != 0;
+  const bool is_busy = would_fail(lock, command, file, thread.process->pid);
   if (is_busy) {
     event.result = {EventResult::Status::error, "SQLITE_BUSY", "busy"};
     event.accesses.clear();

@@ -89,7 +89,7 @@ Reply take_datagram(const Thread& thread, Socket& socket, const Descriptor& file
   return {(flags_of(thread) & MSG_TRUNC) != 0 ? got : static_cast<std::int64_t>(taken)};
 }
 
-std::optional<Reply> send_to_address(Kernel& kernel, const Thread& thread, Socket* socket) {
+std::optional<Reply> send_to_address(Kernel& kernel, Thread& thread, Socket* socket) {
   const std::vector<Outgoing> messages = outgoing_messages(thread);
   if (socket == nullptr) {
     for (const Outgoing& message : messages) {
@@ -103,6 +103,7 @@ std::optional<Reply> send_to_address(Kernel& kernel, const Thread& thread, Socke
   if (!to) return failed(ENETUNREACH);
   std::string bytes = thread.gather(messages.front().parts, 0, largest_datagram);
   const auto size = static_cast<std::uint32_t>(bytes.size());
+  kernel.announce_request(thread);
   kernel.network().post(*socket, *to, std::move(bytes));
   kernel.may_wake_others();
   if (thread.number() != SYS_sendmmsg) return Reply{size};

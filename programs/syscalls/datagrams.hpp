@@ -11,6 +11,6 @@ Reply take_datagram(const Thread& thread, Socket& socket, const Descriptor& file
 
 /// Answers a sendto, sendmsg or sendmmsg that names a destination, unless the kernel can execute
 /// it. `socket` is null for a unix socket.
-std::optional<Reply> send_to_address(Kernel& kernel, const Thread& thread, Socket* socket);
+std::optional<Reply> send_to_address(Kernel& kernel, Thread& thread, Socket* socket);
 
 }  // namespace lockstep::programs

@@ -259,7 +259,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
       return write_to_local_store(kernel, thread, request, file);
     if (socket && socket->error != 0) return failed(socket->take_error(file.base));
     if (socket && must_yield_before(kernel, thread, request, *socket)) return std::nullopt;
-    if (socket && socket->tap) kernel.announce_request(thread);
+    if (socket && (socket->tap || socket->datagrams)) kernel.announce_request(thread);
     if (thread.progress.must_yield) return std::nullopt;
     if (socket) socket->writer = {thread.process->node_pid, thread.serial};
     if (socket && socket->codec) socket->codec->set_sender(thread.serial);

@@ -68,7 +68,9 @@ class OutcomeMasker {
   void visit(Starvation& one) const { hide(one.lock); }
   void visit(WireStatement& one) const { hide(one.object, one.text, one.reply); }
   void visit(LoadRequest& one) const { hide(one.text, one.reply); }
-  void visit(InvariantResult& one) const { hide(one.name, one.values, one.queries, one.duplicate); }
+  void visit(InvariantResult& one) const {
+    hide(one.name, one.values, one.queries, one.duplicate, one.missing);
+  }
   void visit(ServerLine& one) const { hide(one.text); }
   void visit(ServerFailure& one) const { hide(one.text); }
   void visit(ApplicationLog& log) const {
@@ -81,6 +83,7 @@ class OutcomeMasker {
 
   void visit(Evidence& one) const { hide(one.text); }
   void visit(Verdict& one) const { hide(one.explanation, one.witness); }
+  void visit(NodeLog& one) const { hide(one.text); }
   void visit(TraceEntry& one) const { hide(one.text); }
   void visit(ProgramError& one) const { hide(one.text); }
 
@@ -93,7 +96,8 @@ void hide_secrets_in(Outcome& outcome, EventLog& log, SecretMask mask) {
   for (const Event& event : log.events) mask.reveal_names_in(event);
   if (mask.is_empty()) return;
   OutcomeMasker(mask).hide(log, outcome.record, outcome.verdicts, outcome.failure, outcome.gave_up,
-                           outcome.trace.entries, outcome.program_errors, outcome.program_warnings);
+                           outcome.trace.entries, outcome.program_errors, outcome.program_warnings,
+                           outcome.logs);
 }
 
 }  // namespace lockstep::workers

@@ -9,6 +9,7 @@
 #include "core/cut.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "core/secret_fields.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
@@ -100,7 +101,9 @@ void WorkerCluster::read_stacks(Inspection& inspection) {
                                  Env& env, const ThreadId& thread, const auto& read) mutable {
     std::optional<CallStack> stack;
     for (const WantedStack& wanted : inspection.senders) {
-      const bool is_next = wanted.node == env.name() && wanted.thread == thread.thread &&
+      const bool is_sender =
+          wanted.thread == thread.thread || wanted.thread == WantedStack::any_thread;
+      const bool is_next = wanted.node == env.name() && is_sender &&
                            wanted.event >= events_.log().events.size() && now() == wanted.sent;
       if (!is_next || failures[env.id()] >= most_failures) continue;
       if (!stack) {
@@ -111,6 +114,21 @@ void WorkerCluster::read_stacks(Inspection& inspection) {
       inspection.stacks[wanted.event] = *stack;
     }
   };
+}
+
+void WorkerCluster::prepare_inspection(Inspection& inspection, Env& client,
+                                       programs::Program& program) {
+  for (const std::string& variable : inspection.variables) {
+    const std::string name = variable.substr(0, variable.find('=') + 1);
+    std::erase_if(program.environment,
+                  [&](const std::string& one) { return one.starts_with(name); });
+    program.environment.push_back(variable);
+  }
+  if (!inspection.waiter || inspection.waiter->node != client.name()) return;
+  world_->call_at(std::max(inspection.waiter->sent, now()), [&, node = client.id()] {
+    inspection.waiting_stacks = programs_.stacks_of(node);
+  });
+  inspection.waiter.reset();
 }
 
 void WorkerCluster::add_to_log(const programs::Line& line) {
@@ -252,7 +270,12 @@ bool WorkerCluster::was_refused(const Client& client) const {
 }
 
 void WorkerCluster::hide_secrets(Outcome& outcome) {
-  if (finished_log_) hide_secrets_in(outcome, *finished_log_, mask_);
+  if (!finished_log_) return;
+  // Only a run with a trace is shown. The data of the others must stay comparable between runs.
+  for (const Event& event : finished_log_->events) {
+    if (!outcome.trace.entries.empty()) mask_.add_fields(secret_fields_of(event));
+  }
+  hide_secrets_in(outcome, *finished_log_, mask_);
 }
 
 std::int64_t WorkerCluster::permits_of(const std::string&) const {

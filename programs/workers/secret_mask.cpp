@@ -73,6 +73,16 @@ SecretMask::SecretMask(const std::vector<std::pair<std::string, std::string>>& s
   sort_stably_by(replacements_, [](const Replacement& one) { return -std::ssize(one.secret); });
 }
 
+void SecretMask::add_fields(const std::vector<std::pair<std::string, std::string>>& fields) {
+  // Each secret is searched for in each text of the run.
+  constexpr std::size_t most_secrets = 500;
+  for (const auto& [name, value] : fields) {
+    if (is_distinctive(value) && replacements_.size() < most_secrets &&
+        std::ranges::count(replacements_, value, &Replacement::secret) == 0)
+      add_distinctive(value, false);
+  }
+}
+
 void SecretMask::add_distinctive(const std::string& secret, bool may_be_name) {
   const std::string number = std::to_string(replacements_.size());
   replacements_.push_back(

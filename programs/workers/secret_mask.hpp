@@ -15,6 +15,9 @@ class SecretMask {
   /// `secrets` has names and values.
   explicit SecretMask(const std::vector<std::pair<std::string, std::string>>& secrets);
 
+  /// Adds values that the programs have read or written. A short one may also be a plain word.
+  void add_fields(const std::vector<std::pair<std::string, std::string>>& fields);
+
   bool is_empty() const { return replacements_.empty(); }
   /// A variable such as LOCK_KEY is no secret if it has only words, and the event's key starts with
   /// them.

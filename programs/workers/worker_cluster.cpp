@@ -168,6 +168,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   program.may_be_copied = true;
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
+  if (host_->inspection != nullptr) prepare_inspection(*host_->inspection, env, program);
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));
   note_wait(client, true);
   const std::unique_ptr<WorkerSession> session = std::move(client.session);

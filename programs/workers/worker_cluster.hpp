@@ -140,6 +140,7 @@ class WorkerCluster : public Guests {
   /// Whether the node runs the application, and is no member of a cluster.
   bool is_plain_client(const Env& env) const;
   void read_stacks(Inspection& inspection);
+  void prepare_inspection(Inspection& inspection, Env& client, programs::Program& program);
   void add_to_log(const programs::Line& line);
   std::unique_ptr<programs::Tap> watch_points(Env& env, const programs::ConnectionEnd& end,
                                               std::unique_ptr<programs::Tap> tap);

@@ -1,14 +1,19 @@
-// The result of `lockstep test` as an HTML page, which links to the timeline of each finding.
+// The result of `lockstep test` as an HTML page. It opens with the findings, most serious first.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <filesystem>
 
 #include "core/sorting.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_report.hpp"
+#include "reports/diagnosis/code_excerpts.hpp"
 #include "reports/html/evidence_diagram.hpp"
+#include "reports/html/picture/picture.hpp"
 #include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports/wording/plugin_flags.hpp"
+#include "reports/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -20,48 +25,76 @@ std::string kind_badge(FindingKind kind, bool is_accepted) {
   return badge(Severity::warning, is_accepted ? "ACCEPTED RISK" : "RISK");
 }
 
-TemplateData finding_section(const TestFinding& finding, bool is_first) {
-  const Diagnosis& diagnosis = finding.diagnosis;
-  // The page's headline has the summary of a first finding that is open.
-  const bool has_summary = !is_first || !is_open(finding);
-  return {{"id", finding.id},
-          {"kind_html", kind_badge(finding.kind, finding.accepted)},
-          {"finding_summary", has_summary ? printable(summary_of(finding)) : ""},
-          {"is_explained", finding.kind != FindingKind::note},
-          {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding) &&
-                               finding.id != not_serializable_risk},
-          {"margin", margin_text(finding)},
-          {"acceptance", accept_option(finding)},
-          {"cause", printable(diagnosis.cause)},
-          {"fix", printable(fix_of(finding))},
-          {"plugins", plugin_flags()},
-          {"fix_command", diagnosis.fix.command},
-          {"diagram_html", is_first ? evidence_diagram(diagnosis) : ""},
-          // A single run cannot show that it matches no serial order.
-          {"verb", finding.id == not_serializable_risk ? "test" : "explain"},
-          {"timeline", timeline_file_of(finding)},
-          {"scenario", scenario_file_of(finding)}};
+std::string test_style() {
+  return fmt::format("{}{}{}", embedded::picture_css, embedded::evidence_css, embedded::test_css);
 }
 
-/// One row for each fault that led to a failure, worst first.
+/// A built-in lock has the picture of a lesson, which also shows the server's state and the data.
+std::optional<Picture> picture_of_model(const TestFinding& finding, const Outcome* run) {
+  if (run == nullptr || run->record.events || finding.diagnosis.has_lock_history)
+    return std::nullopt;
+  Picture picture(*run, {.server_lanes = run->record.quorum > 1});
+  return picture.empty() ? std::nullopt : std::optional(std::move(picture));
+}
+
+std::string finding_body(const TestFinding& finding, const Outcome* run) {
+  const Diagnosis& diagnosis = finding.diagnosis;
+  const std::optional<Picture> picture = picture_of_model(finding, run);
+  return render_template(embedded::finding_html,
+                         {{"cause_html", picture ? picture->named(diagnosis.cause)
+                                                 : with_lane_colors(diagnosis, diagnosis.cause)},
+                          {"margin", margin_text(finding)},
+                          {"is_wide", picture.has_value()},
+                          {"code_html", code_and_data(diagnosis)},
+                          {"fix", printable(fix_of(finding))},
+                          {"fix_command", diagnosis.fix.command},
+                          {"picture_html", picture ? picture->html(escaped(finding.id) + "-")
+                                                   : step_pictures(diagnosis)},
+                          {"timeline", timeline_file_of(finding)},
+                          // A single run cannot show that it matches no serial order.
+                          {"verb", finding.id == not_serializable_risk ? "test" : "explain"},
+                          {"scenario", scenario_file_of(finding)},
+                          {"plugins", plugin_flags()},
+                          {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding) &&
+                                               finding.id != not_serializable_risk},
+                          {"acceptance", accept_option(finding)}});
+}
+
+TemplateData finding_section(const TestFinding& finding, const Outcome* run) {
+  const std::vector<CodeExcerpt> code = code_excerpts(finding.diagnosis);
+  const bool has_line = !code.empty() && !code.front().line.file.empty();
+  const bool is_note = finding.kind == FindingKind::note;
+  return {{"id", finding.id},
+          {"kind_html", kind_badge(finding.kind, finding.accepted)},
+          {"sentence", printable(sentence_case(summary_of(finding)))},
+          {"place", has_line ? brief_text(file_and_line(code.front().line)) : ""},
+          {"body_html", is_note ? "" : finding_body(finding, run)}};
+}
+
+/// One row for each fault that led to a listed finding, worst first. A bug that needs no fault
+/// would fail under every fault, so it has one row.
 std::vector<TemplateData> failure_rows(const TestReport& report) {
   std::vector<std::pair<std::string, FaultResult>> failures(report.failures.begin(),
                                                             report.failures.end());
   sort_stably_by(failures, [](const auto& one) { return one.second.kind; });
   std::vector<TemplateData> rows;
+  std::set<std::string> faultless;
   for (const auto& [fault, result] : failures) {
     const auto finding = std::ranges::find(report.findings, result.id, &TestFinding::id);
-    const bool is_listed = finding != report.findings.end();
-    rows.push_back({{"fault", printable(fault)},
-                    {"result_html", kind_badge(result.kind, is_listed && finding->accepted)},
+    if (finding == report.findings.end()) continue;
+    const bool needs_no_fault =
+        finding->kind == FindingKind::bug && finding->diagnosis.needs_no_fault;
+    if (needs_no_fault && !faultless.insert(result.id).second) continue;
+    rows.push_back({{"fault", needs_no_fault ? "no fault" : printable(fault)},
+                    {"result_html", kind_badge(result.kind, finding->accepted)},
                     {"id", result.id},
-                    {"is_listed", is_listed},
-                    {"what", !is_listed ? "explained once the bug is fixed"
-                             : finding == report.findings.begin() && is_open(*finding)
-                                 ? ""
-                                 : printable(summary_of(*finding))}});
+                    {"margin", margin_text(*finding)}});
   }
   return rows;
+}
+
+std::string further_findings(std::size_t count) {
+  return count == 0 ? "" : counted(count, "more finding");
 }
 
 std::string status_badge(TestStatus status) {
@@ -80,42 +113,55 @@ std::string title_of(const TestReport& report) {
 
 }  // namespace
 
-std::string test_page(const TestReport& report) {
-  std::vector<TemplateData> findings;
-  findings.reserve(report.findings.size());
-  for (const TestFinding& finding : report.findings) {
-    findings.push_back(finding_section(finding, findings.empty()));
+std::string test_page(const TestReport& report, std::span<const Outcome> runs) {
+  const TestStatus status = status_of(report);
+  const bool opens_with_finding = status == TestStatus::bug || status == TestStatus::risk;
+  std::vector<TemplateData> first;
+  std::vector<TemplateData> others;
+  for (std::size_t i = 0; i < report.findings.size(); ++i) {
+    (i == 0 && opens_with_finding ? first : others)
+        .push_back(finding_section(report.findings[i], i < runs.size() ? &runs[i] : nullptr));
   }
   std::vector<std::string> passed = report.tested;
   std::erase_if(passed, [&](const std::string& fault) { return report.failures.contains(fault); });
-  const TestStatus status = status_of(report);
   const std::string title = printable(title_of(report));
-  return render_page(embedded::test_html, title + ": test", PagePolicy::nothing,
-                     {{"style", embedded::evidence_css},
-                      {"subject", title},
-                      {"runs", counted(report.runs, "run")},
-                      {"status_html", status_badge(status)},
-                      {"summary", printable(summary_of(report))},
-                      {"remedy", status == TestStatus::unknown ? main_gap_of(report).remedy : ""},
-                      {"failures", failure_rows(report)},
-                      {"blocked", blocked_text(report)},
-                      {"passed", listed(passed)},
-                      {"passed_html", badge(Severity::fine, "NO FAILURE")},
-                      {"not_tested", listed(untested_parts_of(report))},
-                      {"not_tested_html", inconclusive_badge("NOT TESTED")},
-                      {"findings", findings},
-                      {"coverage", coverage_text(report)},
-                      {"warnings", report.warnings}});
+  return render_page(
+      embedded::test_html, title + ": test", PagePolicy::nothing,
+      {{"style", test_style()},
+       {"subject", title},
+       {"runs", counted(report.runs, "run")},
+       {"status_html", status_badge(status)},
+       {"summary", opens_with_finding ? "" : printable(sentence_case(summary_of(report)))},
+       {"remedy", status == TestStatus::unknown ? main_gap_of(report).remedy : ""},
+       {"first", first},
+       {"more", opens_with_finding || others.empty() ? further_findings(others.size())
+                                                     : counted(others.size(), "finding")},
+       {"others", others},
+       {"failures", failure_rows(report)},
+       {"blocked", blocked_text(report)},
+       {"passed", listed(passed)},
+       {"passed_html", badge(Severity::fine, "NO FAILURE")},
+       {"not_tested", listed(untested_parts_of(report))},
+       {"not_tested_html", inconclusive_badge("NOT TESTED")},
+       {"coverage", coverage_text(report)},
+       {"warnings", report.warnings}});
 }
 
 std::string tests_page(const std::vector<TestReport>& reports,
                        const std::vector<std::string>& directories) {
   std::vector<TemplateData> targets;
   for (std::size_t i = 0; i < reports.size(); ++i) {
-    targets.push_back({{"subject", printable(reports[i].subject)},
+    const TestReport& report = reports[i];
+    const bool has_finding = !report.findings.empty() && is_open(report.findings.front());
+    const TestFinding first = has_finding ? report.findings.front() : TestFinding();
+    targets.push_back({{"subject", printable(report.subject)},
                        {"directory", directories.at(i)},
-                       {"status_html", status_badge(status_of(reports[i]))},
-                       {"summary", printable(summary_of(reports[i]))}});
+                       {"status_html", status_badge(status_of(report))},
+                       {"summary", printable(sentence_case(summary_of(report)))},
+                       {"cause", printable(first.diagnosis.cause)},
+                       {"code_html", code_and_data(first.diagnosis)},
+                       {"fix", has_finding ? printable(fix_of(first)) : ""},
+                       {"more", further_findings(has_finding ? report.findings.size() - 1 : 0)}});
   }
   std::vector<std::string> headings;
   std::vector<TemplateData> rows;
@@ -128,7 +174,8 @@ std::string tests_page(const std::vector<TestReport>& reports,
   }
   const std::string title = "Test of " + counted(reports.size(), "target");
   return render_page(embedded::tests_html, title, PagePolicy::nothing,
-                     {{"heading", title},
+                     {{"style", test_style()},
+                      {"heading", title},
                       {"targets", targets},
                       {"has_table", !rows.empty()},
                       {"headings", headings},

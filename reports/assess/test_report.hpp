@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -129,7 +130,8 @@ std::string log_prefix_of(const TestFinding& finding);
 
 std::string test_text(const TestReport& report, const TextOptions& options);
 std::string test_json(const TestReport& report);
-std::string test_page(const TestReport& report);
+/// `runs` has the run of each finding, if those are at hand.
+std::string test_page(const TestReport& report, std::span<const Outcome> runs = {});
 /// The results of several targets, as a table and as one JSON object.
 std::string tests_text(const std::vector<TestReport>& reports, const TextOptions& options);
 std::string tests_json(const std::vector<TestReport>& reports);

@@ -15,6 +15,7 @@ namespace lockstep::reports {
 namespace {
 
 constexpr std::size_t min_evidence_lines = 6;
+constexpr std::size_t min_lines_of_lock_history = 16;
 
 std::string upper(std::string_view word) {
   std::string text(word);
@@ -64,7 +65,9 @@ class TestText {
     const std::string rest = paragraphs(
         {finding_lists(is_full() ? report_.findings.size() : 1) + coverage(is_full()), ending()});
     const std::size_t used = count_lines(answer + rest) + 2;
-    const std::size_t room = std::max(max_brief_lines, used + min_evidence_lines) - used;
+    const bool needs_history = main.diagnosis.has_lock_history && status_ == TestStatus::bug;
+    const std::size_t least = needs_history ? min_lines_of_lock_history : min_evidence_lines;
+    const std::size_t room = std::max(max_brief_lines, used + least) - used;
     std::vector<std::string> blocks{
         answer, is_full() ? full_evidence_text(main.diagnosis, options_.colour)
                           : evidence_text(main.diagnosis.evidence, options_.colour, room)};

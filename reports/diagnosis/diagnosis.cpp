@@ -19,6 +19,7 @@ namespace lockstep::reports {
 namespace {
 
 constexpr std::size_t most_evidence_lines = 8;
+constexpr std::size_t most_lines_of_lock_history = 12;
 
 /// Counts the accepted writes that the final values do not build on.
 std::uint64_t count_lost_updates(const Record& record) {
@@ -79,15 +80,35 @@ std::string title_of(const Reason& reason, const Failure& failure) {
 }
 
 /// Keeps the most important steps. Among equally important ones, it keeps the earliest.
-std::vector<StoryStep> select_evidence(std::vector<StoryStep> steps) {
+std::vector<StoryStep> select_evidence(std::vector<StoryStep> steps, std::size_t most) {
   std::erase_if(steps,
                 [](const StoryStep& step) { return step.importance == Importance::context; });
-  while (steps.size() > most_evidence_lines) {
+  while (steps.size() > most) {
     const auto least =
         std::ranges::min_element(steps.rbegin(), steps.rend(), {}, &StoryStep::importance);
     steps.erase(std::next(least).base());
   }
   return steps;
+}
+
+/// A lock's history has its own version of some steps of the record, and shows the requests behind
+/// the server's grants and releases.
+void add_story_steps(const Story& story, const Record& record, std::vector<StoryStep>& steps) {
+  for (const StoryStep& step : story.steps) {
+    const auto own = std::ranges::find_if(steps, [&](const StoryStep& one) {
+      return (step.source.of != Source::Of::none && one.source == step.source) ||
+             (one.at == step.at && one.who == step.who && one.text == step.text);
+    });
+    if (!story.reason.has_lock_history || story.reason.is_whole_story) {
+      steps.push_back(step);
+    } else if (own != steps.end()) {
+      if (own->mark.empty()) own->mark = step.mark;
+      own->flag = step.flag;
+    } else if (step.source.of != Source::Of::service || !step.mark.empty() ||
+               record.service[step.source.index].by < 0) {
+      steps.push_back(step);
+    }
+  }
 }
 
 /// Whether the lock already does what the general remedy for this assumption recommends.
@@ -196,18 +217,6 @@ std::string uncertainty_of(const std::vector<StoryStep>& steps) {
          " interleaves several tasks, so a step may belong to another one than the one shown.";
 }
 
-SourceLine main_source_line(const Diagnosis& diagnosis) {
-  const auto rank = [](const StoryStep& step) {
-    return std::pair(step.detail.code.file.empty(), step.mark.empty());
-  };
-  const auto step = std::ranges::min_element(diagnosis.evidence, {}, rank);
-  if (step == diagnosis.evidence.end()) return {};
-  // A pause can hit any line, so a request that merely followed it is not the place of the finding.
-  const bool is_bystander = step->mark.empty() && diagnosis.anomaly.empty() &&
-                            diagnosis.assumption == Assumption::awake_holder;
-  return is_bystander ? SourceLine() : step->detail.code;
-}
-
 std::optional<Diagnosis> diagnose(const Outcome& outcome) {
   const std::optional<Failure> failure = failure_to_explain(outcome);
   if (!failure) return std::nullopt;
@@ -226,7 +235,8 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
                       .needs_no_fault = blame.needs_no_fault(),
                       .anomaly = reason.anomaly,
                       .mechanism = reason.mechanism,
-                      .window = reason.window};
+                      .window = reason.window,
+                      .has_lock_history = reason.has_lock_history};
   if (outcome.experiment) diagnosis.differences = outcome.experiment->differences;
   std::vector<StoryStep> steps =
       story && reason.is_whole_story ? std::vector<StoryStep>() : reason.steps;
@@ -236,12 +246,13 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
     steps.push_back(fault_step(outcome, *fault));
     steps.back().importance = Importance::essential;
   }
-  if (story) steps.insert(steps.end(), story->steps.begin(), story->steps.end());
+  if (story) add_story_steps(*story, outcome.record, steps);
   for (StoryStep& step : steps) {
     if (step.who == "nemesis") step.who = "network";
   }
   sort_stably_by(steps, &StoryStep::at);
-  diagnosis.evidence = select_evidence(steps);
+  diagnosis.evidence = select_evidence(
+      steps, reason.has_lock_history ? most_lines_of_lock_history : most_evidence_lines);
   const auto has_lane = [](const StoryStep& step) { return !step.detail.lane.empty(); };
   std::erase_if(steps, [&](const StoryStep& step) {
     return !has_lane(step) && step.importance == Importance::context;

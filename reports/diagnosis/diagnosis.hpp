@@ -45,6 +45,8 @@ struct Diagnosis {
   /// The statements that open and close the window; empty without an experiment.
   std::vector<StoryStep> window{};
   std::vector<DataDifference> differences{};  // from the control run
+  /// The steps are the history of a lock's data, or the messages of peers.
+  bool has_lock_history = false;
 };
 
 /// The step's unit of work, or else its node.
@@ -55,9 +57,6 @@ inline const std::string& actor_of(const StoryStep& step) {
 std::vector<std::string> unit_lanes(const std::vector<StoryStep>& steps);
 /// A sentence if some steps may belong to another unit than the one shown; else empty.
 std::string uncertainty_of(const std::vector<StoryStep>& steps);
-
-/// The line that a finding is reported at: that of the first marked step that has one.
-SourceLine main_source_line(const Diagnosis& diagnosis);
 
 /// Explains the incident that damaged data, or else the worst violation. Outcome::kept_for selects
 /// another property. The evidence needs Outcome::trace, and faults and verified fixes need

@@ -31,6 +31,8 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
       verdict.property == "no-message-storm" || verdict.property == "no-database-deadlock") {
     return std::nullopt;
   }
+  if (outcome.faulty_hold && verdict.property == "belief-exclusion")
+    return incident_of_hold(outcome.record, outcome.record.beliefs.at(*outcome.faulty_hold));
   auto incident = find_incident(outcome.record, verdict);
   // That two holds overlapped does not explain why a program gave them one token.
   if (incident && verdict.property == "token-order" && outcome.record.events &&

@@ -1,6 +1,7 @@
 // Finds the two holds behind a violation, and how the first of them came to an end.
 #include <algorithm>
 
+#include "core/holders.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/story.hpp"
 
@@ -156,6 +157,18 @@ std::optional<Incident> find_incident(const Record& record, const Verdict& verdi
   if (!incident || !met(record, *incident)) return std::nullopt;
   find_grants(record, *incident);
   return incident;
+}
+
+std::optional<Incident> incident_of_hold(const Record& record, const Belief& hold) {
+  for (const Belief& later : record.beliefs) {
+    if (&later <= &hold || later.from >= hold.to || !compete(hold, later) ||
+        permits_in_use(later, record) < later.permits)
+      continue;
+    Incident incident{.first = &hold, .second = &later};
+    find_grants(record, incident);
+    return incident;
+  }
+  return std::nullopt;
 }
 
 const NodeSpan* out_of_action(const Record& record, const std::string& node, WorldTime at) {

@@ -21,6 +21,9 @@ std::optional<Reason> stale_write_reason(const Outcome& outcome);
 /// adds those events as evidence in any case.
 Reason program_reason(const Outcome& outcome, const Failure& failure, Reason reason);
 
+/// Replaces an accusation of the client if the server has recognized none of the lock's grants.
+Reason plugin_reason(const Outcome& outcome, const Failure& failure, Reason reason);
+
 // Reasons that several of these functions can find.
 
 Reason late_release_reason(const Source& end, const std::string& client);

@@ -5,22 +5,23 @@
 #include <map>
 
 #include "core/experiment.hpp"
-#include "core/holders.hpp"
-#include "reports/diagnosis/cause/cause.hpp"
+#include "reports/diagnosis/cause/lock_history.hpp"
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/reason_of_leak.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {
 
+constexpr std::string_view unknown_title = "Cause not known";
 constexpr std::size_t longest_error = 120;
 constexpr std::size_t longest_evidence_quote = 44;
 
 Reason unknown_reason(const std::string& observation) {
   return {.clause = fmt::format("the cause is not known: {}", observation),
-          .title = "Cause not known",
+          .title = std::string(unknown_title),
           .fix_kind = FixKind::none};
 }
 
@@ -70,17 +71,153 @@ Cause last_unit_before(const Investigation& run, const ProgramError& error) {
   return cause;
 }
 
-/// An incident names two holds, but a semaphore has too many only with the others.
-void add_other_holders(const Record& record, const Incident& incident, Cause& cause) {
-  const Belief& last = *incident.second;
-  for (const Belief* hold = record.beliefs.data(); hold != &last && last.permits > 1; ++hold) {
-    if (hold == incident.first || hold->to <= last.from || !compete(*hold, last)) continue;
-    cause.steps.push_back({.at = hold->from,
-                           .kind = StepKind::acquired,
-                           .who = client_name(record, hold->process),
-                           .text = "acquires " + hold->lock,
-                           .importance = Importance::essential});
+/// An application's units also have the statements that its lock should have kept apart.
+void add_history(const Investigation& run, const LockHistory& history, const Cause& cause,
+                 bool shows_code, Reason& reason) {
+  std::vector<StoryStep> steps = steps_of(history, cause, run.outcome, shows_code);
+  const bool has_units =
+      run.record().application.is_deployment && !run.log().grants_of_holds.empty();
+  std::vector<StoryStep> further = has_units ? steps_of(cause, run.outcome) : cause.steps;
+  for (StoryStep& step : further) {
+    const auto is_same = [&](const StoryStep& one) {
+      return step.detail.event && one.detail.event == step.detail.event;
+    };
+    if (std::ranges::none_of(steps, is_same)) reason.steps.push_back(std::move(step));
   }
+  std::ranges::move(steps, std::back_inserter(reason.steps));
+  reason.has_lock_history = true;
+}
+
+/// Peers have no data that Lockstep could see. Returns false if they have sent no messages either.
+bool add_messages(const Investigation& run, Reason& reason) {
+  std::vector<StoryStep> steps = message_steps(run.outcome, run.failure);
+  if (steps.empty()) return false;
+  std::ranges::move(steps, std::back_inserter(reason.steps));
+  reason.has_lock_history = true;
+  return true;
+}
+
+/// No line of a lock's code can prevent these.
+bool is_beyond_code(const Reason& reason) {
+  using enum Assumption;
+  constexpr Assumption limits[] = {awake_holder,        work_fits_the_lease, clocks_run_alike,
+                                   server_clock_steady, survives_restart,    survives_failover,
+                                   never_evicted};
+  return std::ranges::count(limits, reason.assumption) > 0;
+}
+
+/// Without a name, the cause states what the history shows, and has no fix.
+void state_observation(const LockHistory& history, const Record& record, Reason& reason) {
+  const auto is_silent = [&](const Belief* hold) {
+    return history.data.admission_of(*hold) == nullptr;
+  };
+  const auto silent = std::ranges::find_if(history.holds, is_silent);
+  if (!history.observation.empty()) {
+    reason = {.clause = history.observation + ". " + sentence_case(reason.clause),
+              .title = "Lock's data changed while it was in use",
+              .fix_kind = FixKind::none};
+  } else if (silent != history.holds.end() && !std::ranges::all_of(history.holds, is_silent) &&
+             record.cluster.groups.empty()) {
+    reason = {.assumption = Assumption::granted_first,
+              .clause = lane_of_hold(history, **silent, record) +
+                        " acted as the holder, although it had sent no request for the lock",
+              .fix_kind = FixKind::none,
+              .anomaly = "two-holders",
+              .mechanism = "never-asked"};
+  } else {
+    reason = unknown_reason(reason.clause);
+  }
+}
+
+Reason overlap_of_programs(const Investigation& run, Reason reason) {
+  const Record& record = run.record();
+  const LockHistory history = history_of_holds(run).value();
+  const Cause cause = cause_of_two_holders(run, history, reason);
+  if (cause.anomaly != Anomaly::unknown) {
+    put_into_words(cause, reason);
+  } else if (reason.title.empty() && !reason.assumption) {
+    state_observation(history, record, reason);
+  }
+  if (add_messages(run, reason)) return reason;
+  // Nobody has asked anybody, which suggests that the lock is not meant to be exclusive.
+  const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore &&
+                                 !record.claims.readers && record.resource.empty() &&
+                                 run.log().grants_of_holds.empty() && record.cluster.groups.empty();
+  if (may_be_undeclared && reason.title == unknown_title)
+    reason.clause +=
+        R"(. If several may hold this lock, its `holds` line lacks "permits" or "shared")";
+  add_history(run, history, cause, run.outcome.faulty_hold || !is_beyond_code(reason), reason);
+  reason.is_whole_story = record.application.is_deployment && cause.anomaly != Anomaly::unknown &&
+                          record.resource.empty();
+  return reason;
+}
+
+/// A client that waits for a reply has the stack of that request.
+bool has_gone_silent(const Investigation& run, const Event& last) {
+  constexpr Duration longest_retry = 10s;
+  const Record& record = run.record();
+  const auto is_later = [&](const Event& event) {
+    return event.client == last.client && event.protocol != Protocol::output &&
+           !is_preamble(event) && event.sent > record.ended_at - longest_retry;
+  };
+  return last.answered != never && death_between(record, last.client, last.sent) == never &&
+         std::ranges::none_of(run.log().events, is_later);
+}
+
+void add_waiting_history(const Investigation& run, const Event& last, const Cause& cause,
+                         Reason& reason) {
+  const LockHistory history = history_of_waiting(run, last);
+  if (reason.title == unknown_title && !history.observation.empty())
+    reason.clause += ". " + sentence_case(history.observation);
+  add_history(run, history, cause, true, reason);
+  const bool has_stopped = cause.mechanism == Mechanism::stopped_asking;
+  if (!has_stopped && !has_gone_silent(run, last)) return;
+  for (StoryStep& step : silence_steps(run.outcome, last.client)) {
+    // The place where it waits comes right after the deciding request.
+    step.detail.code_rank = step.detail.stack.empty() ? 0 : 1;
+    reason.steps.push_back(std::move(step));
+  }
+}
+
+Reason stuck_programs(const Investigation& run, Reason reason) {
+  const Record& record = run.record();
+  const Failure& failure = run.failure;
+  const bool leaks = failure.property == "permits-conserved";
+  Cause cause = leaks ? Cause() : cause_of_waiting(run);
+  const std::string line = add_repeated_line(record, cause);
+  const std::string quote = line.empty() ? "" : fmt::format(", and kept printing \"{}\"", line);
+  // The record of a simulated service cannot tell why a real program kept a lock.
+  const bool is_observed =
+      failure.verdict->breach.kind == BreachKind::wait_cycle || reason.fix_kind == FixKind::none;
+  if (!is_observed) reason = unknown_reason("the clients made no progress" + quote);
+  for (const Unit* unit : cause.units) {
+    if (!record.application.is_deployment && cause.anomaly != Anomaly::deadlock)
+      cause.labels[unit] = unit->node;
+  }
+  if (cause.anomaly != Anomaly::unknown) put_into_words(cause, reason);
+  const Event* const last = last_request_of_waiter(run);
+  if (failure.property != "replicas-recover" && add_messages(run, reason)) return reason;
+  if (failure.property == "replicas-recover" || last == nullptr) {
+    std::ranges::move(steps_of(cause, run.outcome), std::back_inserter(reason.steps));
+  } else {
+    add_waiting_history(run, *last, cause, reason);
+  }
+  reason.is_whole_story = !cause.units.empty() && (cause.anomaly != Anomaly::unknown ||
+                                                   (reason.has_lock_history && !is_observed));
+  return reason;
+}
+
+Reason with_units(const Investigation& run, const Cause& cause, Reason reason) {
+  if (cause.anomaly != Anomaly::unknown) put_into_words(cause, reason);
+  std::ranges::move(steps_of(cause, run.outcome), std::back_inserter(reason.steps));
+  reason.is_whole_story = run.record().application.is_deployment && !cause.units.empty();
+  return reason;
+}
+
+/// These are about a lock's holds, although no two of them need to overlap.
+bool is_about_holds(std::string_view property) {
+  return property == "release-rights" || property == "token-order" || property == "needless-loss" ||
+         property == "belief-exclusion" || property == "permits-conserved";
 }
 
 }  // namespace
@@ -89,49 +226,38 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
   if (!outcome.record.events) return reason;
   const Investigation run{outcome, failure};
   const Record& record = outcome.record;
-  Cause cause;
-  bool is_whole_story = record.application.is_deployment;
   if (const ProgramError* error = failure.error) {
-    cause = last_unit_before(run, *error);
     reason = {.clause = error->text.empty()
                             ? error->node + " " + error->ending
                             : fmt::format("{} exited with the error \"{}\"", error->node,
                                           shortened(error->text, longest_error)),
               .title = "Program exited with an error"};
-  } else if (failure.property == "invariants" || failure.property == serializable_property) {
-    return damage_reason(run);
-  } else if (record.permit_leak && failure.property == "permits-conserved") {
-    return leak_reason(outcome, failure, *record.permit_leak);
-  } else if (failure.property == "no-database-deadlock") {
-    cause = cause_of_database_deadlock(run);
-    reason = unknown_reason(reason.clause);
-  } else if (failure.incident) {
-    cause = cause_of_two_holders(run, reason);
-    add_other_holders(record, *failure.incident, cause);
-    if (reason.title.empty() && !reason.assumption) reason = unknown_reason(reason.clause);
-    const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore &&
-                                   !record.claims.readers && record.resource.empty() &&
-                                   record.events->grants_of_holds.empty() &&
-                                   record.cluster.groups.empty();
-    if (may_be_undeclared && reason.fix_kind == FixKind::none && cause.anomaly == Anomaly::unknown)
-      reason.fix =
-          R"(If several may hold this lock, add "permits" or "shared" to the `holds` line.)";
-    is_whole_story = is_whole_story && cause.anomaly != Anomaly::unknown && record.resource.empty();
-  } else if (blocks_progress(failure.property) || failure.property == "replicas-recover") {
-    cause = cause_of_waiting(run);
-    const std::string line = add_repeated_line(record, cause);
-    const std::string quote = line.empty() ? "" : fmt::format(", and kept printing \"{}\"", line);
-    // The record of a simulated service cannot tell why a real program kept a lock.
-    const bool is_observed =
-        failure.verdict->breach.kind == BreachKind::wait_cycle || reason.fix_kind == FixKind::none;
-    if (!is_observed) reason = unknown_reason("the clients made no progress" + quote);
-    is_whole_story = cause.anomaly != Anomaly::unknown;
-  } else {
-    return reason;
+    return with_units(run, last_unit_before(run, *error), std::move(reason));
   }
-  if (cause.anomaly != Anomaly::unknown) put_into_words(cause, reason);
-  std::ranges::move(steps_of(cause, outcome), std::back_inserter(reason.steps));
-  reason.is_whole_story = is_whole_story && !cause.units.empty();
+  if (failure.property == "invariants" || failure.property == serializable_property)
+    return damage_reason(run);
+  if (record.permit_leak && failure.property == "permits-conserved")
+    return stuck_programs(run, leak_reason(outcome, failure, *record.permit_leak));
+  if (failure.property == "no-database-deadlock")
+    return with_units(run, cause_of_database_deadlock(run), unknown_reason(reason.clause));
+  if (failure.incident) return overlap_of_programs(run, std::move(reason));
+  if (blocks_progress(failure.property) || failure.property == "replicas-recover")
+    return stuck_programs(run, std::move(reason));
+  if (!is_about_holds(failure.property)) return reason;
+  if (const std::optional<LockHistory> history = history_of_holds(run))
+    add_history(run, *history, {}, true, reason);
+  return reason;
+}
+
+Reason plugin_reason(const Outcome& outcome, const Failure& failure, Reason reason) {
+  const Record& record = outcome.record;
+  if (!failure.incident || reason.assumption != Assumption::granted_first ||
+      std::ranges::count(record.service, GrantChange::granted, &ServiceEvent::change) > 0)
+    return reason;
+  reason = unknown_reason(
+      "the simulated server saw no grant in this run, so it does not recognize this lock's data");
+  reason.steps = message_steps(outcome, failure);
+  reason.has_lock_history = !reason.steps.empty();
   return reason;
 }
 

@@ -46,7 +46,8 @@ enum class StepFlag : std::uint8_t {
   no_progress,  // no client acquires the lock any more
   data_damage,  // the data was damaged
   overtaking,   // the lock was granted out of turn
-  overdue       // a grant outlives its lease
+  overdue,      // a grant outlives its lease
+  silence       // a real program waits for a lock, and sends nothing
 };
 
 /// The short evidence of a diagnosis keeps the most important steps.
@@ -67,6 +68,13 @@ struct StepDetail {
   bool is_uncertain = false;  // that it belongs to this unit
   SourceLine code{};
   std::string meaning{};  // of a request that is hard to read: "releases the lock job"
+  std::string server{};   // the node that receives the request or message
+  std::optional<std::size_t> message{};  // its sending in Trace::entries, if it is no event
+  std::uint64_t times = 1;               // This step stands for so many equal requests.
+  /// From the frame that chose the request outwards. That frame may be in a lock library.
+  std::vector<SourceLine> stack{};
+  /// Orders the steps whose code a report shows, from 1 for the deciding one; 0 for the others.
+  int code_rank = 0;
 };
 
 struct StoryStep {
@@ -98,6 +106,7 @@ struct Reason {
   std::string mechanism{};
   bool is_whole_story = false;      // Only the faults are missing from `steps`.
   std::vector<StoryStep> window{};  // see Diagnosis::window
+  bool has_lock_history = false;    // see Diagnosis::has_lock_history
 };
 
 struct Story {
@@ -128,6 +137,9 @@ struct Incident {
 
 /// The two holds behind a violation; none when it is of another sort.
 std::optional<Incident> find_incident(const Record& record, const Verdict& verdict);
+
+/// The hold, and the first one that began during it although it had no room; none without such.
+std::optional<Incident> incident_of_hold(const Record& record, const Belief& hold);
 
 /// "client-1"; "process 7" where the record has no name.
 std::string client_name(const Record& record, std::int64_t process);

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "reports/diagnosis/code_excerpts.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
@@ -155,6 +155,11 @@ void add_evidence(CheckCase& one, const Diagnosis& diagnosis) {
   for (const StoryStep& step : diagnosis.evidence) {
     one.steps.push_back(step_text(step));
     one.step_lines.push_back(step.detail.code);
+  }
+  // A library's file is not in the repository, so only the text can name it.
+  for (const CodeExcerpt& excerpt : code_excerpts(diagnosis)) {
+    if (!excerpt.line.is_installed || excerpt.step->detail.code_rank == 0) continue;
+    one.detail += fmt::format("\nCode: {} at {}", excerpt.step->text, place_of(excerpt.line));
   }
   const SourceLine code = main_source_line(diagnosis);
   if (code.file.empty()) return;

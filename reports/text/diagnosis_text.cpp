@@ -69,7 +69,9 @@ std::string evidence_row(const StoryStep& step, std::size_t name_width, const An
   const std::string start =
       fmt::format("{:>9} s  {}", to_text(step.at), padded(printable(actor_of(step)), name_width));
   const std::size_t indent = columns(start) + 2;
-  std::string row = start + "  " + wrapped_text(step.text, indent);
+  const std::uint64_t times = step.detail.times;
+  const std::string text = times > 1 ? fmt::format("{} ({} times)", step.text, times) : step.text;
+  std::string row = start + "  " + wrapped_text(text, indent);
   if (step.mark.empty()) return row + "\n";
 
   const std::string mark = "<- " + printable(step.mark);
@@ -86,7 +88,8 @@ std::string evidence_row(const StoryStep& step, std::size_t name_width, const An
 /// When a table is too long, events of a lower rank are left out first.
 int rank_of(const StoryStep& step) {
   if (!step.mark.empty()) return 3;
-  if (step.kind == StepKind::fault || step.kind == StepKind::grant_end) return 2;
+  if (step.kind == StepKind::fault || step.kind == StepKind::grant_end || step.detail.code_rank > 0)
+    return 2;
   return step.kind == StepKind::acquired ? 1 : 0;
 }
 

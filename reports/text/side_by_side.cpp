@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <ranges>
+#include "reports/diagnosis/code_excerpts.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
@@ -22,9 +23,11 @@ std::size_t column_of(std::size_t lane, std::size_t lanes) {
   return first_lane_column + (lanes < 2 ? 0 : spare * lane / (lanes - 1));
 }
 
-std::string place_of(const SourceLine& code) {
-  return fmt::format("{}:{}{}{}", code.file, code.line, code.function.empty() ? "" : ", in ",
-                     code.function);
+/// The place, and as much of the line as fits beside it.
+std::string code_line(const std::string& place, const SourceLine& code, std::size_t indent) {
+  const std::size_t room = terminal_columns - indent - 3;
+  const bool has_room = columns(place) + 12 <= room && !code.text.empty();
+  return has_room ? place + ": " + shortened(code.text, room - columns(place)) : place;
 }
 
 }  // namespace
@@ -64,34 +67,37 @@ std::string side_by_side_text(const Diagnosis& diagnosis, bool colour) {
         std::exchange(contexts[detail.lane], detail.context) != detail.context) {
       add("(" + detail.context + ")");
     }
-    if (!detail.code.file.empty()) add("at " + place_of(detail.code));
+    if (detail.times > 1) add("(" + counted(detail.times, "time") + ")");
+    const SourceLine& sender = diagnosis.has_lock_history ? sender_line_of(step) : detail.code;
+    if (!sender.file.empty()) add("at " + place_of(sender));
+    if (!detail.code.file.empty() && sender != detail.code) add("from " + place_of(detail.code));
     if (!step.mark.empty()) add("<- " + step.mark, true);
   }
   return out + labelled("", uncertainty_of(diagnosis.steps), 0);
 }
 
 std::string code_text(const Diagnosis& diagnosis, bool colour) {
+  constexpr std::size_t inner_indent = diagnosis_indent + 2;
   std::string label = AnsiStyle(colour).bold("Code");
-  std::vector<SourceLine> lines;
-  for (const StoryStep& end : diagnosis.window) {
-    if (!end.detail.code.file.empty() && std::ranges::count(lines, end.detail.code) == 0)
-      lines.push_back(end.detail.code);
-  }
-  if (lines.empty()) lines.push_back(main_source_line(diagnosis));
-  if (lines.front().file.empty()) return labelled(label, diagnosis.source_help, diagnosis_indent);
   std::string out;
-  for (const SourceLine& code : lines) {
-    const std::string place = place_of(code);
-    const std::size_t room = terminal_columns - diagnosis_indent - 3;
-    const std::string text = columns(place) + 12 > room || code.text.empty()
-                                 ? ""
-                                 : ": " + shortened(code.text, room - columns(place));
-    out += labelled(std::exchange(label, ""), place + text, diagnosis_indent);
+  SourceLine last_caller;
+  const std::vector<CodeExcerpt> excerpts = code_excerpts(diagnosis);
+  for (const auto& [step, line, caller] : excerpts) {
+    if (step->detail.code_rank == 0) {
+      out += labelled(std::exchange(label, ""), code_line(place_of(line), line, diagnosis_indent),
+                      diagnosis_indent);
+      continue;
+    }
+    if (line.file.empty()) continue;
+    const std::string request =
+        shortened(actor_of(*step) + ": " + step->text, terminal_columns - diagnosis_indent - 1);
+    out += labelled(std::exchange(label, ""), request, diagnosis_indent);
+    out += labelled("", code_line("at " + place_of(line), line, inner_indent), inner_indent);
+    if (!caller.file.empty() && std::exchange(last_caller, caller) != caller)
+      out +=
+          labelled("", code_line("from " + place_of(caller), caller, inner_indent), inner_indent);
   }
-  // Every statement of a window passes through some driver, which is not at fault.
-  const std::string& library = lines.front().library;
-  if (!diagnosis.window.empty() || library.empty()) return out;
-  return out + labelled("", "The library " + library + " sent this request.", diagnosis_indent);
+  return out.empty() ? labelled(label, diagnosis.source_help, diagnosis_indent) : out;
 }
 
 std::string differences_text(const Diagnosis& diagnosis, bool colour) {

@@ -50,7 +50,7 @@ do_picture() {
   rm -rf "$shop"
   cp -r "$root/examples/ticket_shop" "$shop"
   (cd "$shop" && PATH=/usr/bin:$PATH "$lockstep" test --quick -q -o out >/dev/null) || [[ $? == 1 ]]
-  take_picture "$shop/out/finding.data-damage.html" "$root/docs/timeline.png" 'ol.steps:visible'
+  take_picture "$shop/out/index.html" "$root/docs/timeline.png" 'article > .evidence'
   say "Wrote docs/timeline.png"
 }
 

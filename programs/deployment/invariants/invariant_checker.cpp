@@ -99,8 +99,11 @@ InvariantResult compare_items(const Invariant& invariant, const Rows& rows, cons
     return result;
   }
   std::vector<std::string> missing;
+  std::string first_missing;
   for (const Row& row : expected) {
-    if (!counts.contains(item_of(row))) missing.push_back(shown_row(row));
+    if (counts.contains(item_of(row))) continue;
+    if (missing.empty() && !row.empty()) first_missing = row.front().bytes;
+    missing.push_back(shown_row(row));
   }
   if (!missing.empty()) {
     InvariantResult result =
@@ -108,6 +111,7 @@ InvariantResult compare_items(const Invariant& invariant, const Rows& rows, cons
               fmt::format("{} of {} items never occurred: {}", missing.size(), expected.size(),
                           cut(fmt::format("{}", fmt::join(missing, ", ")), longest_value)));
     result.lacks_items = true;
+    result.missing = std::move(first_missing);
     return result;
   }
   if (counts.empty() && needs_items) return found(Status::unknown, "its query returned no item");

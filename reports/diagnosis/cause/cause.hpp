@@ -20,6 +20,8 @@ enum class Anomaly : std::uint8_t {
   stale_cache,
   write_skew,
   check_then_act,
+  double_use,
+  file_race,  // in a store that shows neither tables nor rows
   write_order,
   read_skew,
   dependency_cycle,
@@ -41,7 +43,6 @@ enum class Mechanism : std::uint8_t {
   one_lock,
   refused,
   no_grant,
-  never_asked,
   no_majority,
   statement_lock,
   shared_mode,
@@ -62,7 +63,6 @@ enum class Mechanism : std::uint8_t {
   own_release,
   foreign_release,
   release_after_expiry,
-  replaced,
   file_deleted,
   disconnected,
   forgotten,
@@ -87,6 +87,7 @@ enum class Mechanism : std::uint8_t {
 enum class Stores : std::uint8_t {
   other,
   sql_row,  // one SQL database, and a row that the read found
+  sql_key,  // one SQL database, and a key that both units looked for and inserted
   sql,      // one SQL database
   redis,    // one Redis database
   mongodb,
@@ -111,6 +112,7 @@ struct Cause {
       omitted{};                   // what the first unit never did, as it did it in the control
   std::vector<StoryStep> steps{};  // what no event shows, such as an expiry
   bool has_specific_fix = true;
+  std::map<const Unit*, std::string> labels{};  // that replace those of label_of
 };
 
 /// What the search for a cause looks at.
@@ -130,18 +132,26 @@ struct Investigation {
   const EventLog& log() const { return *outcome.record.events; }
 };
 
+struct LockHistory;
+
 // Each of these returns Anomaly::unknown if the events do not establish a cause.
 
 /// These two name what Outcome::experiment has established. Without a name, the units remain.
 Cause cause_of_race(const Investigation& run);
 Cause cause_of_interruption(const Investigation& run);
 /// Why two clients held a lock. `recorded` is what the simulated service's own record says.
-Cause cause_of_two_holders(const Investigation& run, const Reason& recorded);
+Cause cause_of_two_holders(const Investigation& run, const LockHistory& history,
+                           const Reason& recorded);
 /// One of the two holders left a queue of ZooKeeper or etcd before its turn.
 Cause cause_of_skipped_queue(const Investigation& run, const Belief& first, const Belief& second);
 /// Why a client never got a lock, or never served a request again.
 Cause cause_of_waiting(const Investigation& run);
+/// The request at which a stuck client fails or waits; null if no client has sent any.
+const Event* last_request_of_waiter(const Investigation& run);
 Cause cause_of_database_deadlock(const Investigation& run);
+
+/// The units that had the first item which an invariant lacks. It has no name, and may be empty.
+Cause trail_of_missing_item(const Investigation& run);
 
 /// Why data was damaged, with the window and the evidence. Only an experiment gives a cause.
 Reason damage_reason(const Investigation& run);
@@ -151,7 +161,10 @@ std::string label_of(const Cause& cause, const Unit* unit);
 /// Sets the clause, title, fix, anomaly and assumption.
 void put_into_words(const Cause& cause, Reason& reason);
 std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome);
-StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome);
+/// The text of a step fits on one line of the terminal with this many columns.
+constexpr std::size_t step_columns = 54;
+StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome,
+                  std::size_t line_columns = step_columns);
 /// "UPDATE on orders", "POST /charges" or "release of the lock job".
 std::string statement_name(const Event& event, const EventLog& log);
 

@@ -5,14 +5,15 @@
 
 #include "core/experiment.hpp"
 #include "core/row_stores.hpp"
+#include "core/secret_fields.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/diagnosis/cause/request_code.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t line_columns = 54;
 constexpr std::size_t most_shown_rows = 5;
 /// Of a longer unit, only the deciding events and those around them are shown.
 constexpr std::size_t most_events_of_unit = 24;
@@ -30,14 +31,22 @@ std::string request_of(const Event& event) {
 
 /// Shortens the scripts, hashes and tokens of a Redis command, so that its options stay visible.
 std::string compact_request(const Event& event, std::size_t room) {
-  if (event.protocol != Protocol::redis || columns(event.text) <= room) {
+  if (event.protocol != Protocol::redis || (columns(event.text) <= room && event.script.empty())) {
     return shortened(request_of(event), room);
   }
+  const auto is_accessed = [&](const Datum& word) {
+    return room > step_columns &&
+           std::ranges::count(event.accesses, word.bytes, &DataAccess::object) > 0;
+  };
   std::string text = event.name;
   for (const Datum& parameter : event.parameters) {
     const bool is_key = &parameter == &event.parameters.front() && event.script.empty();
-    const bool is_code = parameter.bytes.find_first_of(" \n") != std::string::npos;
-    text += " " + (is_code ? "\"…\"" : shortened(parameter.bytes, is_key ? 20 : 8));
+    const bool is_code = parameter.bytes.find_first_of(" \n") != std::string::npos ||
+                         (!event.script.empty() && &parameter == &event.parameters.front());
+    text += " " + (is_code ? "\"…\""
+                           : shortened(parameter.bytes, is_key || is_accessed(parameter)
+                                                            ? room * 2 / 3
+                                                            : std::max<std::size_t>(room / 7, 8)));
   }
   return shortened(text, room);
 }
@@ -74,22 +83,6 @@ std::string context_of(const Event& event) {
   }
   return fmt::format("{}, transaction {}{}", text, *event.transaction,
                      levels[static_cast<std::size_t>(event.isolation)]);
-}
-
-/// If a helper function sends all requests, the line that matters is the one that calls it.
-SourceLine code_of(const Event& event, const Outcome& outcome) {
-  const auto stack = outcome.stacks.find(event.index);
-  if (stack == outcome.stacks.end() || stack->second.frames.empty()) return {};
-  for (const SourceLine& frame : stack->second.frames) {
-    const bool is_shared = std::ranges::any_of(outcome.stacks, [&](const auto& other) {
-      const std::vector<SourceLine>& frames = other.second.frames;
-      const Event& sibling = outcome.record.events->events[other.first];
-      return sibling.shape != event.shape && sibling.sent != event.sent &&
-             std::ranges::count(frames, frame) > 0 && frames != stack->second.frames;
-    });
-    if (!is_shared) return frame;
-  }
-  return stack->second.frames.front();
 }
 
 /// The operation if the event only acquires, renews or releases a lock; else null.
@@ -162,8 +155,9 @@ void add_ends_of_connections(const EventLog& log, std::vector<StoryStep>& steps)
 
 }  // namespace
 
-StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome) {
-  constexpr std::size_t longest_reply = 22;
+StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome,
+                  std::size_t line_columns) {
+  const std::size_t longest_reply = line_columns > step_columns ? 34 : 22;
   const std::string reply = shortened(event.result.text, longest_reply);
   StoryStep step{.at = time_of(event),
                  .kind = StepKind::sent,
@@ -175,8 +169,12 @@ StoryStep step_of(const Event& event, const std::string& lane, const Outcome& ou
                             .request = request_of(event),
                             .reply = whole_reply(event),
                             .context = context_of(event),
-                            .code = code_of(event, outcome)}};
+                            .server = event.protocol == Protocol::file ? "files" : event.server}};
   StepDetail& detail = step.detail;
+  add_code(outcome, event.index, event.name, detail);
+  const NamedValues secrets = secret_fields_of(event);
+  for (std::string* text : {&step.text, &detail.request, &detail.reply})
+    *text = without_values(std::move(*text), secrets);
   // A script's text or hash tells a reader nothing, and neither does a listing that ends a wait.
   const LockOperation* const call = lock_call_of(event, *outcome.record.events);
   const bool is_obscure =
@@ -186,7 +184,7 @@ StoryStep step_of(const Event& event, const std::string& lane, const Outcome& ou
     detail.meaning = call->succeeded
                          ? fmt::format("{}s the lock {}", verb_of(*call), call->lock)
                          : fmt::format("fails to {} the lock {}", verb_of(*call), call->lock);
-    step.text = shortened(detail.meaning, line_columns);
+    if (line_columns == step_columns) step.text = shortened(detail.meaning, line_columns);
   }
   const LockOperation* const acquire = operation_of(event, LockOperation::Kind::acquire);
   const LockOperation* const release = release_of(event, {});
@@ -227,7 +225,7 @@ std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
       steps.push_back({.at = unit->request->read,
                        .kind = StepKind::said,
                        .who = unit->node,
-                       .text = "handles " + shortened(unit->request->text, line_columns),
+                       .text = "handles " + shortened(unit->request->text, step_columns),
                        .importance = Importance::useful,
                        .detail = {.lane = lane}});
     }
@@ -271,7 +269,7 @@ std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
     const WorldTime death = death_between(outcome.record, unit.node, unit.from);
     step.at = (death == never ? unit.to : std::max(death, unit.to)) + 1ns;
     step.who = unit.node;
-    step.text = shortened(event->shape, line_columns - 10);
+    step.text = shortened(event->shape, step_columns - 10);
     step.mark = "never sent";
     step.importance = Importance::essential;
     step.detail = {.lane = step.detail.lane, .request = event->shape, .code = step.detail.code};

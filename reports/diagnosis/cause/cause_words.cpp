@@ -29,6 +29,11 @@ constexpr AnomalyWords anomaly_words[] = {
      "{a} and {b} each wrote, and each had a read that missed the other's write to {either}"},
     {Anomaly::check_then_act, "check-then-act", "Check-then-act race",
      "{a} read {object}, {b} changed it, and {a} then wrote {target} without seeing that change"},
+    {Anomaly::double_use, "double-use", "Used twice",
+     "{a} and {b} both read one row of {object}, and both deleted it. {a}'s DELETE found no row, "
+     "but it continued"},
+    {Anomaly::file_race, "", "Race",
+     "{a} read {object}, {b} changed it, and {a} then wrote it in another transaction"},
     {Anomaly::write_order, "write-order", "Writes in opposite orders",
      "{a} came before {b} at {object}, but overwrote {target} after it"},
     {Anomaly::read_skew, "read-skew", "Read skew",
@@ -71,9 +76,6 @@ constexpr MechanismWords mechanism_words[] = {
      Assumption::granted_first},
     {Mechanism::no_grant, "no-grant",
      "{holder} acted as the holder, although it had not acquired {lock}", "",
-     Assumption::granted_first},
-    {Mechanism::never_asked, "never-asked",
-     "{client} acted as the holder, although it never sent a request to a server", "",
      Assumption::granted_first},
     {Mechanism::no_majority, "no-majority",
      "{holder} acted as the holder with {votes} of {servers} servers, which is no majority",
@@ -141,7 +143,6 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::release_after_expiry, "release-after-expiry",
      "{holder}'s {lease} lease on {lock} expired, and its release then deleted {rival}'s lock",
      owner_check_fix, Assumption::release_of_its_own},
-    {Mechanism::replaced, "replaced", "{remover} overwrote {lock} while {holder} held it"},
     {Mechanism::file_deleted, "file-deleted",
      "{remover} deleted {lock} while {holder} had it open, so {rival} created and locked a new "
      "file with the same name",
@@ -194,8 +195,9 @@ constexpr MechanismWords mechanism_words[] = {
      "{server} answered every later {request} of {a} with \"{error}\"", "",
      Assumption::somebody_succeeds},
     {Mechanism::stopped_asking, "stopped-asking",
-     "{a} kept failing to acquire the lock, but it had stopped sending requests", "",
-     Assumption::somebody_succeeds},
+     "{a} kept waiting for the lock, but it had stopped sending requests, so it waited within its "
+     "own process{connections}",
+     "", Assumption::somebody_succeeds},
 };
 
 constexpr std::string_view stale_holder_fix =
@@ -213,11 +215,22 @@ struct FixRow {
 const std::vector<FixRow>& fix_rows() {
   using enum Anomaly;
   static const std::vector<FixRow> rows = {
-      {{lost_update},
+      {{lost_update, check_then_act},
        {Stores::sql_row},
        "Read the row of {object} with SELECT ... FOR UPDATE, in the same transaction as the write.",
        Mechanism::no_lock},
-      {{check_then_act},
+      {{double_use},
+       {Stores::sql_row, Stores::sql},
+       "Check how many rows were deleted: delete the row of {object} first, in one transaction "
+       "with "
+       "the other writes, and go on only if that removed one.",
+       Mechanism::no_lock},
+      {{double_insert},
+       {Stores::sql_key},
+       "Add a unique index on {object} for {key}, and treat a duplicate key as a row that exists "
+       "already.",
+       Mechanism::no_lock},
+      {{file_race},
        {Stores::sqlite},
        "Begin the transaction with BEGIN IMMEDIATE before the read, and commit it after the write. "
        "SQLite has no SELECT ... FOR UPDATE."},
@@ -299,6 +312,7 @@ std::string filled(std::string_view text, const Cause& cause) {
 
 std::string label_of(const Cause& cause, const Unit* unit) {
   if (unit == nullptr) return "";
+  if (const auto label = cause.labels.find(unit); label != cause.labels.end()) return label->second;
   char letter = 'a';
   int on_node = 0;
   for (const Unit* other : cause.units) {

@@ -157,17 +157,21 @@ Reason untested_reason(const Investigation& run) {
       .fix_kind = FixKind::none};
   if (!run.record().faults.empty() && !run.blame.needs_no_fault())
     reason.clause += ". A fault may only have shifted the timing";
-  // The evidence claims nothing. It shows how the last two units changed the data.
-  Cause last;
+  // The evidence claims nothing. It follows a missing item, or else shows the last changes.
+  Cause shown = trail_of_missing_item(run);
+  const bool has_trail = !shown.units.empty();
   for (const Unit& unit : std::views::reverse(run.units)) {
     const auto write =
         std::ranges::find_if(unit.writes, [&](const Touch& one) { return run.is_checked(one); });
-    if (write != unit.writes.end() && last.units.size() < 2) last.units.push_back(&unit);
+    if (write != unit.writes.end() && shown.units.size() < 2 && !has_trail)
+      shown.units.push_back(&unit);
   }
-  reason.steps = steps_of(last, run.outcome);
-  reason.is_whole_story = !last.units.empty();
-  if (reason.is_whole_story)
-    reason.clause += ". The evidence shows only the last changes of the data";
+  reason.steps = steps_of(shown, run.outcome);
+  reason.is_whole_story = !shown.units.empty();
+  if (reason.is_whole_story) {
+    reason.clause += has_trail ? ". The evidence follows the missing item " + shown.facts["item"]
+                               : ". The evidence shows only the last changes of the data";
+  }
   const auto unreadable =
       std::ranges::find_if(run.log().connections, [](const ObservedConnection& one) {
         return !one.is_readable && one.origin == ObservedConnection::Origin::application;

@@ -1,5 +1,7 @@
 #include "reports/diagnosis/cause/dependencies.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/graph/adjacency_list.hpp>
 #include <boost/graph/breadth_first_search.hpp>
@@ -120,6 +122,53 @@ bool writes_other_rows(const Dependency& out, const Dependency& back) {
   return !share_row(*out.later, *back.later);
 }
 
+/// Both found the row, and the second to delete it found it gone.
+bool deletes_twice(const Dependency& out, const Dependency& back) {
+  return out.later == back.earlier && has_rows(out.later->event->protocol) &&
+         out.later->access->kind == TouchKind::remove && !found_nothing(*out.earlier) &&
+         back.later->access->kind == TouchKind::remove && !back.later->access->has_effect &&
+         share_row(*out.later, *back.later);
+}
+
+/// An ORM may save a whole row to change only its timestamp.
+bool stores_what_was_read(const Touch& read, const Touch& write) {
+  const EventResult& result = read.event->result;
+  const auto is_unchanged = [&](const Field& field) {
+    for (std::size_t i = 0; i < std::min(result.columns.size(), result.rows.front().size()); ++i) {
+      if (result.columns[i] == field.name && result.rows.front()[i].bytes == field.value.bytes)
+        return !field.is_relative;
+    }
+    return field.time.has_value();
+  };
+  return has_rows(write.event->protocol) && write.access->kind == TouchKind::overwrite &&
+         result.rows.size() == 1 && write.access->values.size() > 1 &&
+         std::ranges::all_of(write.access->values, is_unchanged);
+}
+
+/// The columns of a lookup that both units made, and whose values both then inserted. A range or a
+/// pattern has no unique index. Empty if the events do not show such a key.
+std::string inserted_key_of(const Conflict& conflict) {
+  const Touch& read = *conflict.out.earlier;
+  const DataAccess& lookup = *read.access;
+  const std::string text = protocols::to_lower(read.event->text);
+  const auto has_operator = [&](std::string_view one) {
+    return text.find(one) != std::string::npos;
+  };
+  constexpr std::string_view inexact[] = {" < ",  " > ",   "<=",        ">=",     "<>",
+                                          "!=",   "&&",    " between ", " like ", " overlaps ",
+                                          " or ", " not ", " join "};
+  if (text != protocols::to_lower(conflict.back.earlier->event->text) ||
+      std::ranges::any_of(inexact, has_operator) || read.event->action != Event::Action::read)
+    return "";
+  std::vector<std::string> columns;
+  for (const Field& field : lookup.where) {
+    if (!has_field(conflict.back.later->access->values, field, true)) return "";
+    columns.push_back(field.name);
+  }
+  if (lookup.has_other_condition) return "the value that the lookup compares";
+  return columns.empty() ? "" : fmt::format("({})", fmt::join(columns, ", "));
+}
+
 bool is_any_cycle(const Dependency&, const Dependency&) {
   return true;
 }
@@ -132,6 +181,7 @@ struct CycleName {
 };
 
 constexpr CycleName cycle_names[] = {
+    {Anomaly::double_use, EdgeKind::read_write, EdgeKind::write_miss, deletes_twice},
     {Anomaly::lost_update, EdgeKind::read_write, EdgeKind::write_write, loses_write},
     {Anomaly::double_insert, EdgeKind::read_write, EdgeKind::read_write, inserts_twice},
     {Anomaly::stale_cache, EdgeKind::read_write, EdgeKind::write_write, fills_cache},
@@ -148,6 +198,10 @@ bool depends(const Touch& earlier, const Touch& later, EdgeKind kind) {
     return one.access->kind == TouchKind::create && has_rows(one.event->protocol);
   };
   if (kind == EdgeKind::write_write && only_inserts(later)) return false;
+  if (kind == EdgeKind::write_miss &&
+      (!has_rows(later.event->protocol) || later.access->kind != TouchKind::remove))
+    return false;
+  if (kind == EdgeKind::read_write && stores_what_was_read(earlier, later)) return false;
   if (kind == EdgeKind::read_write && earlier.access->kind == TouchKind::take) return false;
   if (kind == EdgeKind::write_read && later.access->kind == TouchKind::take)
     return earlier.event->sent < later.at;
@@ -195,7 +249,8 @@ std::vector<Dependency> dependencies_among(const std::vector<const Unit*>& units
       {EdgeKind::read_write, &Unit::reads, &Unit::writes},
       {EdgeKind::write_write, &Unit::writes, &Unit::writes},
       {EdgeKind::write_write, &Unit::misses, &Unit::writes},
-      {EdgeKind::write_read, &Unit::writes, &Unit::reads}};
+      {EdgeKind::write_read, &Unit::writes, &Unit::reads},
+      {EdgeKind::write_miss, &Unit::writes, &Unit::misses}};
   std::vector<Dependency> edges;
   const auto add_edges = [&](const Unit& from, const Unit& to) {
     for (const auto& [kind, first, second] : kinds) {
@@ -271,6 +326,12 @@ Cause cause_of(const Conflict& conflict) {
               .stores = stores_of(conflict),
               .units = {conflict.out.from, conflict.out.to},
               .facts = {{"object", first.object()}, {"target", last.object()}}};
+  if (cause.stores == Stores::sqlite && conflict.anomaly == Anomaly::check_then_act)
+    cause.anomaly = Anomaly::file_race;
+  if (conflict.anomaly == Anomaly::double_insert && cause.stores == Stores::sql) {
+    cause.facts["key"] = inserted_key_of(conflict);
+    if (!cause.facts["key"].empty()) cause.stores = Stores::sql_key;
+  }
   cause.facts["either"] = first.object();
   if (last.object() != first.object()) cause.facts["either"] += " or " + last.object();
   for (const Touch& read : conflict.out.to->reads) {
@@ -285,6 +346,7 @@ Cause cause_of(const Conflict& conflict) {
   cause.marks[first.event] = first.access->writes() ? "" : "stale";
   cause.marks[last.event] = conflict.anomaly == Anomaly::lost_update     ? "update lost"
                             : conflict.anomaly == Anomaly::double_insert ? "twice"
+                            : conflict.anomaly == Anomaly::double_use    ? "no row"
                             : conflict.anomaly == Anomaly::read_skew     ? "newer"
                                                                          : "too late";
   return cause;

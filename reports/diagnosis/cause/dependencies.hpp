@@ -9,7 +9,7 @@ namespace lockstep::reports {
 
 /// In any serial order with the same result, `from` comes before `to`.
 struct Dependency {
-  enum class Kind : std::uint8_t { read_write, write_write, write_read };
+  enum class Kind : std::uint8_t { read_write, write_write, write_read, write_miss };
 
   Kind kind{};
   const Unit* from = nullptr;

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 
 #include "reports/wording/sentences.hpp"
 
@@ -66,6 +67,14 @@ class GapFinder {
     });
   }
 
+  /// SET NX also gives data its first value. A key that the race is about is no lock.
+  static bool is_first_value(const GuardedSpan& span, const LockOperation& operation) {
+    return span.first != nullptr && operation.scope == LockOperation::Scope::key &&
+           std::ranges::any_of(std::array{span.first, span.last}, [&](const Event* access) {
+             return std::ranges::count(access->accesses, operation.lock, &DataAccess::object) > 0;
+           });
+  }
+
   HeldLock held_lock(const Unit& unit, const Event& acquire, const LockOperation& operation) const {
     HeldLock lock{operation.lock,
                   time_of(acquire),
@@ -96,6 +105,7 @@ class GapFinder {
         if (span.first == nullptr && operation.scope == LockOperation::Scope::key &&
             !may_be_behind_holds(run_, operation.lock))
           continue;
+        if (is_first_value(span, operation)) continue;
         side.refusal = operation.succeeded ? nullptr : event;
         if (!operation.succeeded) continue;
         HeldLock lock = held_lock(unit, *event, operation);

@@ -2,8 +2,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/order.hpp"
+#include "core/without_ids.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/diagnosis/cause/window.hpp"
@@ -41,6 +43,15 @@ std::vector<Dependency> edges_at_window(const Investigation& run, const Cause& c
   const auto is_checked = [&](const Dependency& edge) { return run.is_checked(*edge.later); };
   narrow_to(
       out, [&](const Dependency& edge) { return takes_place_at(*edge.earlier, opening, stopped); });
+  // A row that both units have deleted is the same in the end, so no difference points to it.
+  const auto misses_what_rival_deleted = [&](const Dependency& edge) {
+    return edge.kind == Dependency::Kind::write_miss &&
+           std::ranges::count(out, edge.earlier, &Dependency::later) > 0;
+  };
+  for (const Dependency& miss : back | std::views::filter(misses_what_rival_deleted)) {
+    edges.push_back(*std::ranges::find(out, miss.earlier, &Dependency::later));
+    edges.push_back(miss);
+  }
   narrow_to(out, is_checked);
   const auto is_on_same_data = [&](const Dependency& edge) {
     return std::ranges::any_of(out, [&](const Dependency& one) {
@@ -84,9 +95,42 @@ void describe_cycle(const std::vector<const Unit*>& cycle, const std::vector<Dep
   cause.facts["cycle"] = listed(clauses);
 }
 
+/// False only if the experiment has compared the data, and found this object the same.
+bool may_differ(const Investigation& run, const Touch& touch) {
+  const std::vector<DataDifference>& all = run.outcome.experiment->differences;
+  return all.empty() || run.checked.contains(data_name_of(touch)) ||
+         std::ranges::any_of(all, [&](const DataDifference& one) {
+           return without_ids(one.object) == data_name_of(touch);
+         });
+}
+
+/// A fix that guards one row or one key must begin before the window opens, and last until it
+/// closes. A unique index undoes only its own transaction.
+bool fix_covers_window(const Investigation& run, const Conflict& race, Stores stores) {
+  const Experiment& experiment = *run.outcome.experiment;
+  const Unit& stopped = *race.out.from;
+  const Event& last = *race.back.later->event;
+  if (stores == Stores::sql_key) {
+    return std::ranges::none_of(stopped.writes, [&](const Touch& write) {
+      return write.at < race.back.later->at && may_differ(run, write);
+    });
+  }
+  if (stores != Stores::sql_row && stores != Stores::mongodb) return true;
+  const Event* const opening = same_event_in(stopped, experiment, opening_of(experiment));
+  const Event* const closing = same_event_in(stopped, experiment, experiment.last);
+  return (opening == nullptr || opening->index >= race.out.earlier->event->index) &&
+         (closing == nullptr || race.anomaly == Anomaly::double_use ||
+          closing->index <= last.committed_by.value_or(last.index));
+}
+
 Cause cause_with_lock_gap(const Investigation& run, const Conflict& race) {
   Cause cause = cause_of(race);
   if (race.anomaly == Anomaly::read_skew) return cause;
+  // If the object is the same as in the control, no update of it was lost.
+  if (race.anomaly == Anomaly::lost_update && !may_differ(run, *race.out.later)) {
+    cause.anomaly = Anomaly::check_then_act;
+    cause.marks[race.back.later->event] = "too late";
+  }
   const Touch& first = *race.out.earlier;
   const Touch& last = *race.back.later;
   const Touch& write = *race.out.later;
@@ -100,8 +144,9 @@ Cause cause_with_lock_gap(const Investigation& run, const Conflict& race) {
   if (cause.mechanism == Mechanism::no_lock && run.outcome.experiment->was_rival_blocked)
     cause.mechanism = Mechanism::none;
   // A program that reads the data again has kept the first result, so another read would not help.
-  // In SQLite, each write begins with a read of the file.
   cause.has_specific_fix = !has_read_again(race) || cause.stores == Stores::sqlite;
+  if (cause.mechanism == Mechanism::no_lock && !fix_covers_window(run, race, cause.stores))
+    cause.has_specific_fix = false;
   return cause;
 }
 
@@ -119,8 +164,8 @@ Cause cause_of_race(const Investigation& run) {
   const std::vector<Conflict> conflicts = conflicts_in(edges);
   const bool is_ambiguous = std::ranges::any_of(conflicts, [&](const Conflict& one) {
     const Conflict& best = conflicts.front();
-    return one.out.from == best.out.from && one.out.kind == best.out.kind &&
-           !run.checked.contains(data_name_of(*best.out.later)) &&
+    return best.anomaly != Anomaly::double_use && one.out.from == best.out.from &&
+           one.out.kind == best.out.kind && !run.checked.contains(data_name_of(*best.out.later)) &&
            data_name_of(*one.out.later) != data_name_of(*best.out.later);
   });
   if (cycle.size() > 2) {

@@ -9,6 +9,7 @@
 #include "core/experiment.hpp"
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
+#include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
 #include "core/without_ids.hpp"
 
@@ -287,6 +288,13 @@ WorldTime snapshot_of(const Event& read, const Unit& unit) {
   return first.locks.empty() ? first.replied : first.sent;
 }
 
+/// A write to SQLite begins with a read of the file, which is atomic with it.
+bool begins_sqlite_write(const Event& read, const Unit& unit) {
+  const auto next = std::next(std::ranges::find(unit.events, &read));
+  return is_sqlite(read) && next != unit.events.end() && is_sqlite(**next) &&
+         (*next)->name == "LOCK" && (*next)->sent - read.sent < 10ms;
+}
+
 void add_touches(Unit& unit, const Event& event, const EventLog& log,
                  const std::set<std::string>& lock_keys) {
   const std::string store = event.connection
@@ -301,7 +309,7 @@ void add_touches(Unit& unit, const Event& event, const EventLog& log,
                 is_lease_row || (!has_rows(event.protocol) && lock_keys.contains(access.object))};
     const bool is_committed = event.committed_by || event.protocol == Protocol::file;
     const bool has_answer = event.result.is_ok() || event.protocol == Protocol::file;
-    if (has_answer &&
+    if (has_answer && !begins_sqlite_write(event, unit) &&
         (!access.writes() || (access.kind == DataAccess::Kind::take && access.has_effect))) {
       unit.reads.push_back(touch);
       unit.reads.back().at = snapshot_of(event, unit);

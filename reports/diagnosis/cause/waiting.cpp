@@ -1,10 +1,13 @@
 // Finds what a stuck client waits for: its last request, the lock's holder, and what that one does.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <ranges>
 
 #include "core/session_entries.hpp"
 #include "core/session_keys.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
+#include "reports/diagnosis/cause/lock_data.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -38,17 +41,20 @@ class WaitSearch {
   explicit WaitSearch(const Investigation& run)
       : run_(run), record_(run.record()), log_(run.log()) {}
 
+  const Event* last_request() const { return last_request_of(stuck_client()); }
+
   Cause find() {
-    const Event* const last = last_request_of(stuck_client());
+    const Event* const last = last_request();
     const Unit* const waiter = last == nullptr ? nullptr : unit_with(run_.units, *last);
     if (waiter == nullptr) return {};
     cause_ = {.anomaly = Anomaly::starvation,
               .units = {waiter},
               .facts = {{"server", last->server}, {"request", last->name}},
               .marks = {{last, last->answered == never ? "no reply" : "last request"}}};
-    if (!explain_silence(*last) && !explain_holder(*last) && !explain_same_error(*last)) {
-      cause_.anomaly = Anomaly::unknown;
-    }
+    const bool is_explained = explain_silence(*last) ||
+                              (grants_agree_with_holds(record_) && explain_holder(*last)) ||
+                              explain_same_error(*last);
+    if (!is_explained) cause_.anomaly = Anomaly::unknown;
     return std::move(cause_);
   }
 
@@ -56,6 +62,7 @@ class WaitSearch {
   /// Empty if any client will do.
   std::string stuck_client() const {
     if (record_.starvation) return record_.starvation->client;
+    if (record_.permit_leak) return record_.permit_leak->waiter;
     return run_.failure.property == "replicas-recover" ? record_.application.recovery.broken_replica
                                                        : "";
   }
@@ -212,26 +219,25 @@ class WaitSearch {
     return true;
   }
 
-  /// The clients kept trying, but only within their own processes.
+  /// The client has asked for the lock since its last request, but only within its own process.
   bool explain_silence(const Event& last) {
-    const bool has_open = std::ranges::any_of(log_.events, [&](const Event& event) {
-      return event.client == last.client &&
-             (is_open(event) ||
-              (event.protocol != Protocol::output && event.sent > time_of(last) + in_flight));
-    });
-    const auto attempts = std::ranges::count_if(record_.history, [&](const Op& op) {
-      return op.f == "acquire" && op.type == OpType::fail && op.time > time_of(last) + in_flight &&
+    const auto attempt = std::ranges::find_if(record_.history, [&](const Op& op) {
+      return op.f == "acquire" && op.type == OpType::invoke && op.time >= time_of(last) &&
              client_name(record_, op.process) == last.client;
     });
-    if (has_open || attempts < 2) return false;
+    if (attempt == record_.history.end() || record_.ended_at - attempt->time < 2 * in_flight)
+      return false;
+    const bool sends = std::ranges::any_of(log_.events, [&](const Event& event) {
+      return event.client == last.client && event.protocol != Protocol::output &&
+             (is_open(event) || event.sent >= attempt->time);
+    });
+    if (sends) return false;
+    const auto open = std::ranges::count_if(log_.connections, [&](const ObservedConnection& one) {
+      return one.client == last.client && one.server == last.server && one.closed == never;
+    });
     cause_.mechanism = Mechanism::stopped_asking;
-    cause_.steps.push_back(
-        {.at = record_.ended_at,
-         .kind = StepKind::witness,
-         .who = last.client,
-         .text = "has failed " + counted(static_cast<std::uint64_t>(attempts), "more time"),
-         .mark = "sends nothing",
-         .importance = Importance::essential});
+    cause_.facts["connections"] =
+        open < 2 ? "" : fmt::format(". It had {} open connections to {}", open, last.server);
     return true;
   }
 
@@ -318,6 +324,10 @@ const Event* blocker_in(const Unit& unit, const Event& waiting, const Event& req
 Cause cause_of_waiting(const Investigation& run) {
   if (Cause cause = cause_of_unknown_entry(run); cause.anomaly != Anomaly::unknown) return cause;
   return WaitSearch(run).find();
+}
+
+const Event* last_request_of_waiter(const Investigation& run) {
+  return WaitSearch(run).last_request();
 }
 
 Cause cause_of_database_deadlock(const Investigation& run) {

@@ -27,6 +27,16 @@ def facts_of(design: Path) -> Json:
     }
 
 
+def functions_with(flaw: str, design: Path) -> list[str]:
+    """The functions in which the flaw changes the design."""
+    return [
+        function.name
+        for function in ast.walk(ast.parse(design.read_text()))
+        if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef)
+        and any(isinstance(one, ast.Constant) and one.value == flaw for one in ast.walk(function))
+    ]
+
+
 def cases_of(design: Path) -> Iterator[tuple[Json, str, str]]:
     """Yields each case with its service, and the faults that decide its status."""
     facts, name = facts_of(design), design.stem.replace("_", "-")
@@ -47,6 +57,8 @@ def cases_of(design: Path) -> Iterator[tuple[Json, str, str]]:
                 "arguments": [command, "--service", "none" if service == "peers" else service],
                 "accepted": [facts["RIGHT"] if flaw == "right" else "bug"],
             }
+            if flaw != "right":
+                case["functions"] = functions_with(flaw, design)
             yield case, service, faults
 
 

@@ -145,6 +145,26 @@ TEST_F(Causes, TwoInsertsAfterTwoEmptyReadsAreADoubleInsert) {
   for (const int client : {1, 2})
     sql(client, "INSERT INTO users (email) VALUES ('a')", "INSERT 0 1");
   EXPECT_EQ(cause(), "double-insert/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("unique index on users for email"));
+}
+
+TEST_F(Causes, ARowThatTwoUnitsReadAndDeleteIsUsedTwice) {
+  for (const int client : {1, 2}) sql(client, "SELECT c FROM codes WHERE id = 1", "5");
+  for (const int client : {1, 2}) {
+    sql(client, "INSERT INTO tokens (code) VALUES (1)", "INSERT 0 1");
+    sql(client, "DELETE FROM codes WHERE id = 1", client == 1 ? "DELETE 1" : "DELETE 0");
+  }
+  EXPECT_EQ(cause(), "double-use/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("Check how many rows were deleted"));
+}
+
+TEST_F(Causes, ASetNxThatGivesTheDataItsFirstValueIsNoLock) {
+  for (const int client : {1, 2}) {
+    redis(client, {"SET", "balance", "100", "NX"});
+    redis(client, {"GET", "balance"});
+  }
+  for (const int client : {1, 2}) redis(client, {"SET", "balance", "90"});
+  EXPECT_EQ(cause(), "lost-update/no-lock");
 }
 
 TEST_F(Causes, WritesToDifferentRowsAfterOneCountAreWriteSkew) {

@@ -191,6 +191,15 @@ TEST_F(EtcdClients, AKeyThatKeepsAnotherClientOutIsALock) {
   EXPECT_EQ(std::tie(grants[0].lock, grants[0].end), std::tuple("job", BeliefEnd::released));
 }
 
+TEST_F(EtcdClients, ADeletedRangeHasAllKeysBeforeItsEnd) {
+  call(a, "/etcdserverpb.KV/DeleteRange", grpc::field(1, "q/") + grpc::field(2, "q0"),
+       grpc::number(2, 2));
+  const DataAccess& removal = network.log().events.back().accesses.at(0);
+  EXPECT_TRUE(removal.covers("q/2"));
+  EXPECT_FALSE(removal.covers("q0"));
+  EXPECT_FALSE(removal.covers("p/2"));
+}
+
 TEST_F(EtcdClients, TheLockServiceNeedsNoProof) {
   call(a, "/v3lockpb.Lock/Lock", grpc::field(1, "q") + grpc::number(2, 1), grpc::field(2, "q/1"));
   call(a, "/v3lockpb.Lock/Unlock", grpc::field(1, "q/1"), "");

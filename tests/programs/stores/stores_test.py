@@ -172,6 +172,11 @@ class Sqlite(Case):
             requests = self.requests(on_sqlite("right", pragmas=f"PRAGMA journal_mode = {mode}"))
             self.assertIn(steps, " ".join(re.findall(r"SQLite (\w+)", requests)))
 
+    def test_locks_of_open_file_descriptions_show_a_transaction_too(self):
+        requests = self.requests('app.command = "/usr/bin/python3 description_locks.py"')
+        self.assertEqual(re.findall(r"SQLite (\w+)", requests)[-4:],
+                         ["READ", "LOCK", "EXCLUSIVE", "UNLOCK"])
+
     def test_a_read_outside_the_transaction_is_a_bug(self):
         finding = self.result(on_sqlite("racy"), "pause", "bug")["findings"][0]
         self.assertIn("BEGIN IMMEDIATE", finding["fix"]["text"])

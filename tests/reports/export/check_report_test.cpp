@@ -36,6 +36,21 @@ TEST(CheckReport, AJUnitFailurePointsToItsSourceLines) {
                              testing::HasSubstr("at shop.py:20: if sold &lt; seats:")));
 }
 
+TEST(CheckReport, ALibrarysRequestIsReportedAtItsCallerAndNamesBoth) {
+  Diagnosis diagnosis;
+  StoryStep& step = diagnosis.steps.emplace_back(StoryStep{.text = "DEL job"});
+  step.detail.code_rank = 1;
+  step.detail.code = {.file = "job.py", .line = 7};
+  step.detail.stack = {
+      {.file = "/x/site-packages/mutex.py", .line = 2, .function = "reset", .is_installed = true},
+      step.detail.code};
+  CheckCase one{"bad", "broken"};
+  add_evidence(one, diagnosis);
+  EXPECT_THAT(github_annotations({"s", "1", {one}}),
+              testing::AllOf(testing::HasSubstr("file=job.py,line=7"),
+                             testing::HasSubstr("DEL job at mutex.py:2, in reset")));
+}
+
 TEST(CheckReport, JUnitEscapesCharactersThatXmlForbids) {
   const CheckSuite odd{"s", "1", {{"bad", "a\xef\xbf\xbe b\xef\xbf\xbf c\x01"}}};
   EXPECT_THAT(junit_xml(odd), testing::HasSubstr(R"(a\ufffe b\uffff c\x01)"));
