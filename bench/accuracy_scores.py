@@ -105,7 +105,7 @@ def shows_function(case: Json, result: Json) -> bool | None:
     if "functions" not in case or not bugs_in(result):
         return None
     places = bugs_in(result)[0].get("code", [])
-    shown = [one["function"] for place in places for one in (place, place["caller"])]
+    shown = [one["function"] for place in places for one in (place, *place["callers"])]
     return any(function in shown for function in case["functions"])
 
 

@@ -103,15 +103,25 @@ void request_thread_dump(Kernel& kernel, const Process& process) {
   kernel.wake_ready_threads();
 }
 
+/// The thread must still be in its call when the dump is made. A JVM has another thread make it.
+/// Go makes it on the thread that gets the signal, and then exits.
+void dump_during_call(Kernel& kernel, Thread& thread, bool is_jvm) {
+  if (!is_jvm) {
+    ::tgkill(thread.process->pid, thread.tid, SIGQUIT);
+    return kernel.signal_sent();
+  }
+  thread.stall = 1s;
+  thread.progress.must_yield = true;
+  request_thread_dump(kernel, *thread.process);
+}
+
 CallStack stack_of(Kernel& kernel, Thread& thread) {
   const Process& process = *thread.process;
   const fs::path executable = link_of(kernel, process, "exe");
   const std::string name = executable.filename();
   if ((name == "java" || is_go_program(process)) &&
       std::exchange(kernel.shared_run().may_dump_threads, false)) {
-    thread.stall = 1s;  // It stays in this statement until the dump is complete.
-    thread.progress.must_yield = true;
-    request_thread_dump(kernel, process);
+    dump_during_call(kernel, thread, name == "java");
     return {};
   }
   if (name == "java" || name == "node") return {.runtime = name, .thread = node_pid_of(thread.tid)};

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/secret_fields.hpp"
 #include "core/unit_log.hpp"
 
 namespace lockstep::workers {
@@ -57,7 +58,7 @@ class OutcomeMasker {
   void visit(EventLog& log) const {
     for (Event& event : log.events) visit(event);
     hide(log.grants, log.loads, log.invariants, log.hashed_history);
-    if (log.units) hide(log.units->data, log.units->data_error);
+    if (log.units) hide(log.units->data_error);
   }
 
   void visit(Op& one) const { hide(one.key, one.owner, one.error); }
@@ -94,6 +95,12 @@ class OutcomeMasker {
 
 void hide_secrets_in(Outcome& outcome, EventLog& log, SecretMask mask) {
   for (const Event& event : log.events) mask.reveal_names_in(event);
+  // The compared data must not depend on which fields a run has read. Its text hides them by name.
+  if (log.units) OutcomeMasker(mask).hide(log.units->data);
+  // Only a run with a trace is shown.
+  if (!outcome.trace.entries.empty()) {
+    for (const Event& event : log.events) mask.add_fields(secret_fields_of(event));
+  }
   if (mask.is_empty()) return;
   OutcomeMasker(mask).hide(log, outcome.record, outcome.verdicts, outcome.failure, outcome.gave_up,
                            outcome.trace.entries, outcome.program_errors, outcome.program_warnings,

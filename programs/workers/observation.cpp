@@ -9,7 +9,6 @@
 #include "core/cut.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
-#include "core/secret_fields.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
@@ -271,10 +270,6 @@ bool WorkerCluster::was_refused(const Client& client) const {
 
 void WorkerCluster::hide_secrets(Outcome& outcome) {
   if (!finished_log_) return;
-  // Only a run with a trace is shown. The data of the others must stay comparable between runs.
-  for (const Event& event : finished_log_->events) {
-    if (!outcome.trace.entries.empty()) mask_.add_fields(secret_fields_of(event));
-  }
   hide_secrets_in(outcome, *finished_log_, mask_);
 }
 

@@ -192,6 +192,7 @@ std::string Blame::cause(const Reason& reason) const {
   const std::vector<const FaultSpan*> named = faults_to_name(reason.decisive);
   const std::string alone = sentence_case(reason.clause) + ".";
   if (named.empty()) {
+    if (needs_no_fault() && alone.find("without any fault") != std::string::npos) return alone;
     if (needs_no_fault()) return alone + " This happens without any fault.";
     return run_without_faults() == nullptr
                ? alone

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/packages.hpp"
 #include "core/sorting.hpp"
@@ -11,6 +12,7 @@ namespace lockstep::reports {
 namespace {
 
 constexpr std::size_t most_excerpts = 3;
+constexpr std::size_t most_library_callers = 2;
 
 bool is_same_place(const SourceLine& one, const SourceLine& other) {
   return !one.file.empty() && one.file == other.file && one.line == other.line;
@@ -18,9 +20,27 @@ bool is_same_place(const SourceLine& one, const SourceLine& other) {
 
 CodeExcerpt excerpt_of_request(const StoryStep& step) {
   const std::vector<SourceLine>& stack = step.detail.stack;
-  const SourceLine& line = sender_line_of(step);
-  if (!is_same_place(line, step.detail.code)) return {&step, line, step.detail.code};
-  return {&step, line, stack.size() > 1 ? stack[1] : SourceLine()};
+  CodeExcerpt excerpt{&step, sender_line_of(step)};
+  for (const SourceLine& frame : stack | std::views::drop(1)) {
+    if (frame.is_installed && excerpt.callers.size() == most_library_callers) continue;
+    excerpt.callers.push_back(frame);
+    if (!frame.is_installed) break;
+  }
+  return excerpt;
+}
+
+/// After the first excerpt, one caller in the library is enough, and none is shown twice.
+std::vector<SourceLine> new_callers(const std::vector<CodeExcerpt>& earlier,
+                                    const std::vector<SourceLine>& callers) {
+  std::vector<SourceLine> kept;
+  for (const SourceLine& caller : callers) {
+    const bool is_further = caller.is_installed && &caller != &callers.front();
+    const auto makes_it_needless = [&](const CodeExcerpt& one) {
+      return is_further || std::ranges::count(one.callers, caller) > 0;
+    };
+    if (std::ranges::none_of(earlier, makes_it_needless)) kept.push_back(caller);
+  }
+  return kept;
 }
 
 /// Without deciding requests, the first marked step stands for the finding.
@@ -62,7 +82,9 @@ std::vector<CodeExcerpt> code_excerpts(const Diagnosis& diagnosis) {
     const bool is_repeated = std::ranges::any_of(distinct, [&](const CodeExcerpt& earlier) {
       return one.line.file.empty() || is_same_place(earlier.line, one.line);
     });
-    if (!is_repeated && distinct.size() < most_excerpts) distinct.push_back(std::move(one));
+    if (is_repeated || distinct.size() == most_excerpts) continue;
+    one.callers = new_callers(distinct, one.callers);
+    distinct.push_back(std::move(one));
   }
   return distinct;
 }

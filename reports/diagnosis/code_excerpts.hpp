@@ -11,7 +11,8 @@ namespace lockstep::reports {
 struct CodeExcerpt {
   const StoryStep* step = nullptr;  // that happened there
   SourceLine line{};                // in the lock library if there is one; it may be unknown
-  SourceLine caller{};              // in the program's own code; it may be unknown
+  /// From the inside out. The last one is in the program's own code, if that is known.
+  std::vector<SourceLine> callers{};
 };
 
 /// The ends of the window, or the deciding requests. The most important one comes first. They point

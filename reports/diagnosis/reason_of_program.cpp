@@ -71,12 +71,17 @@ Cause last_unit_before(const Investigation& run, const ProgramError& error) {
   return cause;
 }
 
+/// A worker reports its holds, and its requests form no units that a reader would recognize.
+bool is_application(const Investigation& run) {
+  return run.record().application.is_deployment &&
+         (!run.log().grants_of_holds.empty() || run.record().beliefs.empty());
+}
+
 /// An application's units also have the statements that its lock should have kept apart.
 void add_history(const Investigation& run, const LockHistory& history, const Cause& cause,
                  bool shows_code, Reason& reason) {
   std::vector<StoryStep> steps = steps_of(history, cause, run.outcome, shows_code);
-  const bool has_units =
-      run.record().application.is_deployment && !run.log().grants_of_holds.empty();
+  const bool has_units = is_application(run) && !run.record().beliefs.empty();
   std::vector<StoryStep> further = has_units ? steps_of(cause, run.outcome) : cause.steps;
   for (StoryStep& step : further) {
     const auto is_same = [&](const StoryStep& one) {
@@ -171,7 +176,8 @@ void add_waiting_history(const Investigation& run, const Event& last, const Caus
     reason.clause += ". " + sentence_case(history.observation);
   add_history(run, history, cause, true, reason);
   const bool has_stopped = cause.mechanism == Mechanism::stopped_asking;
-  if (!has_stopped && !has_gone_silent(run, last)) return;
+  // With another cause, a silent client rightly waits for a notification.
+  if (!has_stopped && (cause.anomaly != Anomaly::unknown || !has_gone_silent(run, last))) return;
   for (StoryStep& step : silence_steps(run.outcome, last.client)) {
     // The place where it waits comes right after the deciding request.
     step.detail.code_rank = step.detail.stack.empty() ? 0 : 1;
@@ -191,8 +197,7 @@ Reason stuck_programs(const Investigation& run, Reason reason) {
       failure.verdict->breach.kind == BreachKind::wait_cycle || reason.fix_kind == FixKind::none;
   if (!is_observed) reason = unknown_reason("the clients made no progress" + quote);
   for (const Unit* unit : cause.units) {
-    if (!record.application.is_deployment && cause.anomaly != Anomaly::deadlock)
-      cause.labels[unit] = unit->node;
+    if (!is_application(run) && cause.anomaly != Anomaly::deadlock) cause.labels[unit] = unit->node;
   }
   if (cause.anomaly != Anomaly::unknown) put_into_words(cause, reason);
   const Event* const last = last_request_of_waiter(run);

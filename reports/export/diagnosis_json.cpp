@@ -92,7 +92,11 @@ void write_cause_data(JsonWriter& json, const Diagnosis& diagnosis) {
   for (const CodeExcerpt& excerpt : code_excerpts(diagnosis)) {
     if (excerpt.line.file.empty()) continue;
     write_line(json.object(), excerpt.line, false);
-    write_line(json.key("caller").object(), excerpt.caller, false);
+    json.key("callers").array();
+    for (const SourceLine& caller : excerpt.callers) {
+      write_line(json.object(), caller, false);
+      json.end();
+    }
     json.end().end();
   }
   json.end();

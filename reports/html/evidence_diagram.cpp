@@ -99,17 +99,20 @@ std::string with_lane_colors(const Diagnosis& diagnosis, std::string_view text) 
 
 std::string code_and_data(const Diagnosis& diagnosis) {
   std::vector<TemplateData> excerpts;
-  SourceLine last_caller;
-  for (const auto& [step, line, caller] : code_excerpts(diagnosis)) {
+  for (const auto& [step, line, callers] : code_excerpts(diagnosis)) {
     if (line.file.empty()) continue;
     const std::vector<TemplateData> lines = listing_of(line, excerpts.empty());
-    const bool has_caller = !caller.file.empty() && std::exchange(last_caller, caller) != caller;
+    std::vector<TemplateData> calls;
+    calls.reserve(callers.size());
+    for (const SourceLine& caller : callers) {
+      calls.push_back({{"caller", brief_text(place_of(caller))},
+                       {"caller_text", brief_text(caller.text, 120)}});
+    }
     excerpts.push_back({{"place", brief_text(place_of(line))},
                         {"caption", caption_of(*step, diagnosis)},
                         {"has_lines", !lines.empty()},
                         {"lines", lines},
-                        {"caller", has_caller ? brief_text(place_of(caller)) : ""},
-                        {"caller_text", brief_text(caller.text, 120)}});
+                        {"callers", calls}});
   }
   std::vector<TemplateData> differences;
   differences.reserve(diagnosis.differences.size());

@@ -90,7 +90,8 @@ int rank_of(const StoryStep& step) {
   if (!step.mark.empty()) return 3;
   if (step.kind == StepKind::fault || step.kind == StepKind::grant_end || step.detail.code_rank > 0)
     return 2;
-  return step.kind == StepKind::acquired ? 1 : 0;
+  const bool ends_hold = step.kind == StepKind::said && !step.detail.holder.empty();
+  return step.kind == StepKind::acquired || ends_hold ? 1 : 0;
 }
 
 }  // namespace

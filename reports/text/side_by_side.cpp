@@ -80,9 +80,8 @@ std::string code_text(const Diagnosis& diagnosis, bool colour) {
   constexpr std::size_t inner_indent = diagnosis_indent + 2;
   std::string label = AnsiStyle(colour).bold("Code");
   std::string out;
-  SourceLine last_caller;
   const std::vector<CodeExcerpt> excerpts = code_excerpts(diagnosis);
-  for (const auto& [step, line, caller] : excerpts) {
+  for (const auto& [step, line, callers] : excerpts) {
     if (step->detail.code_rank == 0) {
       out += labelled(std::exchange(label, ""), code_line(place_of(line), line, diagnosis_indent),
                       diagnosis_indent);
@@ -93,7 +92,7 @@ std::string code_text(const Diagnosis& diagnosis, bool colour) {
         shortened(actor_of(*step) + ": " + step->text, terminal_columns - diagnosis_indent - 1);
     out += labelled(std::exchange(label, ""), request, diagnosis_indent);
     out += labelled("", code_line("at " + place_of(line), line, inner_indent), inner_indent);
-    if (!caller.file.empty() && std::exchange(last_caller, caller) != caller)
+    for (const SourceLine& caller : callers)
       out +=
           labelled("", code_line("from " + place_of(caller), caller, inner_indent), inner_indent);
   }

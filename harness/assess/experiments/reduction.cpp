@@ -5,12 +5,14 @@
 
 #include "checker/check_result.hpp"
 #include "core/cancellation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/program_settings.hpp"
 #include "core/violation.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/directed/load_shrinking.hpp"
 #include "harness/shrink.hpp"
+#include "reports/diagnosis/severity.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -116,6 +118,15 @@ void Reduction::try_controls() {
   for (Scenario& control :
        without_faults(scenario_, symptom_.kind == FindingKind::bug ? seeds_for_a_bug : 1)) {
     if (!scenario_.faults.empty()) keep(std::move(control));
+  }
+  // A pause destroys nothing. It may only have hastened a leak, which a longer run shows too.
+  const auto is_pause = [](const Fault& fault) { return fault.kind == FaultKindId::gc_pause; };
+  if (type_.is_program && symptom_.kind == FindingKind::bug && !scenario_.faults.empty() &&
+      reports::blocks_progress(symptom_.property) &&
+      std::ranges::all_of(scenario_.faults, is_pause)) {
+    Scenario longer = without_faults(scenario_, 1).front();
+    longer.duration *= 2;
+    keep(std::move(longer));
   }
 }
 

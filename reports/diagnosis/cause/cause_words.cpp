@@ -230,10 +230,6 @@ const std::vector<FixRow>& fix_rows() {
        "Add a unique index on {object} for {key}, and treat a duplicate key as a row that exists "
        "already.",
        Mechanism::no_lock},
-      {{file_race},
-       {Stores::sqlite},
-       "Begin the transaction with BEGIN IMMEDIATE before the read, and commit it after the write. "
-       "SQLite has no SELECT ... FOR UPDATE."},
       {{interrupted_job}, {Stores::redis}, "Send these writes in one MULTI or one Lua script."},
       {{lost_update},
        {Stores::mongodb},

@@ -6,6 +6,7 @@
 #include <ranges>
 #include "core/program_settings.hpp"
 #include "core/row_stores.hpp"
+#include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
 #include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
@@ -45,6 +46,18 @@ std::string between_ends(const std::vector<StoryStep>& window) {
   return fmt::format("{} and its {}{}", first, first == last ? "next " : "", last);
 }
 
+/// Whether the window has only the calls of one SQLite database. Those include some file calls.
+bool is_within_sqlite(const Experiment& experiment, const Event& opening) {
+  if (!is_sqlite(opening)) return false;
+  for (std::size_t position = experiment.first; position <= experiment.last; ++position) {
+    const Event* const event = control_event(experiment, position);
+    if (event == nullptr || (is_sqlite(*event) ? event->database != opening.database
+                                               : event->protocol != Protocol::file))
+      return false;
+  }
+  return true;
+}
+
 /// The rivals pass before and after the window, so a lock that keeps them out of it is enough.
 std::string general_fix(const Investigation& run, const Cause& cause, const Unit& stopped,
                         const std::vector<StoryStep>& window) {
@@ -53,6 +66,10 @@ std::string general_fix(const Investigation& run, const Cause& cause, const Unit
   if (opening == nullptr)
     return "Hold one lock, which all replicas share, around all statements of these requests or "
            "jobs.";
+  if (is_within_sqlite(experiment, *opening)) {
+    return "Begin the transaction with BEGIN IMMEDIATE before the read, and commit it after the "
+           "write. SQLite has no SELECT ... FOR UPDATE.";
+  }
   const Event& first = **std::ranges::find_if(stopped.events, [&](const Event* one) {
     return one == opening || cause.marks.contains(one);
   });

@@ -113,7 +113,8 @@ class HoldsHistory {
       return one->client == request->client && one->sender == request->sender &&
              one->index < request->index && one->sent < request->sent;
     });
-    if (before != all.rend() && !is_change(**before) && !is_same_kind(**before, *request))
+    if (before != all.rend() && !is_change(**before) && !is_same_kind(**before, *request) &&
+        std::ranges::count((*before)->accesses, DataAccess::Kind::expire, &DataAccess::kind) == 0)
       add_deciding(*before);
   }
 

@@ -182,15 +182,16 @@ class HistorySteps {
       steps_.back().text += " without any request";
     const StepDetail end{.lane = lane, .lock = hold.lock, .holder = lane};
     if (hold.to <= std::min(history_.until, record_.ended_at)) {
-      steps_.push_back({.at = hold.to,
-                        .kind = StepKind::said,
-                        .who = steps_.back().who,
-                        .text = hold.end == BeliefEnd::told
-                                    ? "reports that it has lost " + hold.lock
-                                    : "stops holding " + hold.lock,
-                        .importance = hold.end == BeliefEnd::crashed ? Importance::context
-                                                                     : Importance::important,
-                        .detail = end});
+      const bool is_lost = hold.end == BeliefEnd::told;
+      steps_.push_back(
+          {.at = hold.to,
+           .kind = StepKind::said,
+           .who = steps_.back().who,
+           .text = (is_lost ? "reports that it has lost " : "stops holding ") + hold.lock,
+           .mark = is_lost && hold.to == history_.until ? "lost" : "",
+           .importance =
+               hold.end == BeliefEnd::crashed ? Importance::context : Importance::important,
+           .detail = end});
     }
     const auto loss = std::ranges::find_if(record_.service, [&](const ServiceEvent& one) {
       return one.by < 0 && one.change != GrantChange::granted && one.holder == hold.process &&

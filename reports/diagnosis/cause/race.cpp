@@ -28,6 +28,20 @@ bool takes_place_at(const Touch& touch, const Event* statement, const Unit& unit
          });
 }
 
+/// A row that both units have deleted is the same in the end, so no difference points to it. It
+/// counts if its read opens the window, whichever unit was the second to delete it.
+void add_double_deletions(const std::vector<Dependency>& all, const Event& opening,
+                          std::vector<Dependency>& edges) {
+  for (const Dependency& miss : all) {
+    const auto read = std::ranges::find_if(all, [&](const Dependency& one) {
+      return one.kind == Dependency::Kind::read_write && one.later == miss.earlier &&
+             one.from == miss.to && one.earlier->event->shape == opening.shape;
+    });
+    if (miss.kind == Dependency::Kind::write_miss && read != all.end())
+      edges.insert(edges.end(), {*read, miss});
+  }
+}
+
 /// A harmless race forms a cycle too, but its statements neither open nor close the window.
 std::vector<Dependency> edges_at_window(const Investigation& run, const Cause& cause) {
   const Experiment& experiment = *run.outcome.experiment;
@@ -35,23 +49,16 @@ std::vector<Dependency> edges_at_window(const Investigation& run, const Cause& c
   std::vector<Dependency> out;
   std::vector<Dependency> back;
   std::vector<Dependency> edges;
-  for (const Dependency& edge : dependencies_among(cause.units))
+  const std::vector<Dependency> all = dependencies_among(cause.units);
+  for (const Dependency& edge : all)
     (edge.from == &stopped ? out : edge.to == &stopped ? back : edges).push_back(edge);
   const std::vector<Dependency> all_out = out;
   const Event* const opening = same_event_in(stopped, experiment, opening_of(experiment));
   const Event* const closing = same_event_in(stopped, experiment, experiment.last);
+  if (opening != nullptr) add_double_deletions(all, *opening, edges);
   const auto is_checked = [&](const Dependency& edge) { return run.is_checked(*edge.later); };
   narrow_to(
       out, [&](const Dependency& edge) { return takes_place_at(*edge.earlier, opening, stopped); });
-  // A row that both units have deleted is the same in the end, so no difference points to it.
-  const auto misses_what_rival_deleted = [&](const Dependency& edge) {
-    return edge.kind == Dependency::Kind::write_miss &&
-           std::ranges::count(out, edge.earlier, &Dependency::later) > 0;
-  };
-  for (const Dependency& miss : back | std::views::filter(misses_what_rival_deleted)) {
-    edges.push_back(*std::ranges::find(out, miss.earlier, &Dependency::later));
-    edges.push_back(miss);
-  }
   narrow_to(out, is_checked);
   const auto is_on_same_data = [&](const Dependency& edge) {
     return std::ranges::any_of(out, [&](const Dependency& one) {

@@ -134,7 +134,7 @@ say("releases")
   const std::vector<reports::CodeExcerpt> code = reports::code_excerpts(diagnosis);
   ASSERT_THAT(code, Not(IsEmpty()));
   EXPECT_EQ(reports::place_of(code[0].line), "mutex.py:2, in reset");
-  EXPECT_EQ(code[0].caller.text, "mutex.reset(redis)");
+  EXPECT_EQ(code[0].callers.back().text, "mutex.reset(redis)");
 }
 
 TEST_F(HistoryOfALock, SLOW_AClientThatWaitsSilentlyShowsItsStack) {
