@@ -122,12 +122,18 @@ bool writes_other_rows(const Dependency& out, const Dependency& back) {
   return !share_row(*out.later, *back.later);
 }
 
+bool is_same_request(const Event& one, const Event& other) {
+  return one.statement == other.statement &&
+         std::ranges::equal(one.parameters, other.parameters, {}, &Datum::bytes, &Datum::bytes);
+}
+
 /// Both found the row, and the second to delete it found it gone.
 bool deletes_twice(const Dependency& out, const Dependency& back) {
   return out.later == back.earlier && has_rows(out.later->event->protocol) &&
          out.later->access->kind == TouchKind::remove && !found_nothing(*out.earlier) &&
          back.later->access->kind == TouchKind::remove && !back.later->access->has_effect &&
-         share_row(*out.later, *back.later);
+         (share_row(*out.later, *back.later) ||
+          is_same_request(*out.later->event, *back.later->event));
 }
 
 /// An ORM may save a whole row to change only its timestamp.
@@ -150,14 +156,14 @@ bool stores_what_was_read(const Touch& read, const Touch& write) {
 std::string inserted_key_of(const Conflict& conflict) {
   const Touch& read = *conflict.out.earlier;
   const DataAccess& lookup = *read.access;
-  const std::string text = protocols::to_lower(read.event->text);
+  const std::string text = protocols::to_lower(read.event->statement);
   const auto has_operator = [&](std::string_view one) {
     return text.find(one) != std::string::npos;
   };
   constexpr std::string_view inexact[] = {" < ",  " > ",   "<=",        ">=",     "<>",
                                           "!=",   "&&",    " between ", " like ", " overlaps ",
                                           " or ", " not ", " join "};
-  if (text != protocols::to_lower(conflict.back.earlier->event->text) ||
+  if (!is_same_request(*read.event, *conflict.back.earlier->event) ||
       std::ranges::any_of(inexact, has_operator) || read.event->action != Event::Action::read)
     return "";
   std::vector<std::string> columns;
