@@ -102,7 +102,7 @@ bool add_messages(const Investigation& run, Reason& reason) {
   return true;
 }
 
-/// No line of a lock's code can prevent these.
+/// If a fault brings one of these about, no line of a lock's code can prevent it.
 bool is_beyond_code(const Reason& reason) {
   using enum Assumption;
   constexpr Assumption limits[] = {awake_holder,        work_fits_the_lease, clocks_run_alike,
@@ -151,7 +151,9 @@ Reason overlap_of_programs(const Investigation& run, Reason reason) {
   if (may_be_undeclared && reason.title == unknown_title)
     reason.clause +=
         R"(. If several may hold this lock, its `holds` line lacks "permits" or "shared")";
-  add_history(run, history, cause, run.outcome.faulty_hold || !is_beyond_code(reason), reason);
+  const bool shows_code =
+      run.outcome.faulty_hold || run.blame.needs_no_fault() || !is_beyond_code(reason);
+  add_history(run, history, cause, shows_code, reason);
   reason.is_whole_story = record.application.is_deployment && cause.anomaly != Anomaly::unknown &&
                           record.resource.empty();
   return reason;

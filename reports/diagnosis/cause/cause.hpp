@@ -92,6 +92,7 @@ enum class Stores : std::uint8_t {
   redis,    // one Redis database
   mongodb,
   sqlite,  // one SQLite file, whose tables and rows are unknown
+  files,
   http,
   queue,             // the job was removed from a queue
   sql_then_message,  // a commit, and a message to another store

@@ -117,8 +117,7 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::write_failed, "write-failed",
      "{holder}'s write to {lock} failed with {error}, but it acted as the holder anyway",
      "Check the result of each call that creates or writes the lock file. If one fails, remove "
-     "what "
-     "was written, and stay out of the critical section.",
+     "what was written, and stay out of the critical section.",
      Assumption::granted_first},
     {Mechanism::expired, "expired", "{holder}'s {lease} lease on {lock} expired during its work",
      "", Assumption::work_fits_the_lease},
@@ -170,8 +169,7 @@ constexpr MechanismWords mechanism_words[] = {
      Assumption::left_behind_ends},
     {Mechanism::unanswered_create, "unanswered-create",
      "{holder} got no reply when it created its entry in {lock}, and never deleted that entry, so "
-     "it "
-     "blocks the lock for as long as the session lasts",
+     "it blocks the lock for as long as the session lasts",
      "Put a unique ID into the entry's name. After a lost connection, look for that entry, and use "
      "or delete it before you create another one.",
      Assumption::left_behind_ends},
@@ -222,8 +220,7 @@ const std::vector<FixRow>& fix_rows() {
       {{double_use},
        {Stores::sql_row, Stores::sql},
        "Check how many rows were deleted: delete the row of {object} first, in one transaction "
-       "with "
-       "the other writes, and go on only if that removed one.",
+       "with the other writes, and go on only if that removed one.",
        Mechanism::no_lock},
       {{double_insert},
        {Stores::sql_key},
@@ -284,6 +281,11 @@ const std::vector<FixRow>& fix_rows() {
        {Stores::redis},
        "Check and acquire in one atomic command or script, such as SET key value NX PX ttl.",
        Mechanism::not_atomic},
+      {{two_holders},
+       {Stores::files},
+       "Lock the file with flock, which ends with its holder, and never delete it. A file cannot "
+       "be checked and deleted in one step.",
+       Mechanism::foreign_release},
       {{starvation},
        {Stores::redis},
        "Set the lock and its expiry in one command, so that an abandoned lock expires."},
@@ -340,7 +342,8 @@ void put_into_words(const Cause& cause, Reason& reason) {
   constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::taken_over,
                                        Mechanism::disconnected, Mechanism::forgotten};
   std::string_view fix = why.fix;
-  if (row != fix_rows().end() && (fix.empty() || cause.anomaly == Anomaly::starvation))
+  if (row != fix_rows().end() &&
+      (fix.empty() || row->only_for != Mechanism::none || cause.anomaly == Anomaly::starvation))
     fix = row->fix;
   if (std::ranges::count(lost_grants, cause.mechanism) > 0) fix = stale_holder_fix;
   if (cause.has_specific_fix) reason.fix = filled(fix, cause);

@@ -136,7 +136,7 @@ class WaitingHistory {
                              }) != nullptr;
     if (has_sent_it) return;
     const std::string request =
-        sequel->script.empty() ? sequel->shape : sequel->name + " with the next script of a turn";
+        sequel->script.empty() ? sequel->shape : "the script that follows in other turns";
     history_.steps.push_back({.at = (death == never ? time_of(change) : death) + 1ns,
                               .kind = StepKind::witness,
                               .who = change.client,

@@ -17,6 +17,8 @@ constexpr std::size_t statement_columns = 150;
 constexpr std::size_t most_history_steps = 40;
 
 bool has_same_result(const Event& one, const Event& other) {
+  // A single digit is a count or a truth value, and not an ID.
+  if (one.result.text.size() == 1 && one.result.text != other.result.text) return false;
   return one.result.status == other.result.status && is_change(one) == is_change(other) &&
          (one.answered == never) == (other.answered == never) &&
          without_ids(one.result.text) == without_ids(other.result.text);
@@ -55,6 +57,7 @@ class HistorySteps {
     if (shows_code) rank_code();
     add_late_write();
     for (const Belief* hold : history_.holds) add_hold(*hold);
+    add_restarts();
     steps_.insert(steps_.end(), history_.steps.begin(), history_.steps.end());
     sort_stably_by(steps_,
                    [](const StoryStep& step) { return std::pair(step.at, step.detail.event); });
@@ -105,6 +108,11 @@ class HistorySteps {
     if (const auto mark = marks_.find(&request); mark != marks_.end()) step.mark = mark->second;
     step.importance = importance_of(request);
     step.detail.meaning = request.script.empty() ? "" : effects_of_script(request);
+    const auto is_elsewhere = [&](const Event* other) {
+      return other->shape == request.shape && other->server != request.server;
+    };
+    if (std::ranges::any_of(history_.data.requests(), is_elsewhere))
+      step.text.insert(0, "to " + request.server + ": ");
     if (!step.detail.meaning.empty()) step.text += " (" + step.detail.meaning + ")";
     if (are_holds_reported_) {
       step.detail.lock = step.detail.holder = "";
@@ -201,6 +209,32 @@ class HistorySteps {
     StoryStep& step = steps_.emplace_back(service_step(outcome_, *loss));
     step.importance = Importance::important;
     step.detail = {.lock = hold.lock, .holder = lane};
+  }
+
+  /// A node's later requests come from a new process, which knows nothing of the earlier ones.
+  void add_restarts() {
+    std::map<std::string, WorldTime> restarts;  // the last one of each node
+    std::map<std::string_view, bool> is_dead;
+    for (const NodeSpan& span : record_.nodes) {
+      const bool runs = span.state == "up" || span.state == "paused";
+      const auto is_later_request = [&](const StoryStep& one) {
+        return one.detail.event && one.who == span.node && one.at >= span.from;
+      };
+      const bool follows_fault = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+        return fault.from <= span.from && std::ranges::count(fault.targets, span.node) > 0;
+      });
+      if (std::exchange(is_dead[span.node], !runs) && runs && follows_fault &&
+          std::ranges::any_of(steps_, is_later_request))
+        restarts[span.node] = span.from;
+    }
+    for (const auto& [node, at] : restarts) {
+      steps_.push_back({.at = at,
+                        .kind = StepKind::said,
+                        .who = node,
+                        .text = "starts again",
+                        .importance = Importance::important,
+                        .detail = {.lane = node}});
+    }
   }
 
   const LockHistory& history_;

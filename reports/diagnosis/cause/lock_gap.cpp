@@ -171,10 +171,12 @@ class GapFinder {
              event.sent > held.from && event.sent <= side.span.from;
     };
     if (std::ranges::any_of(log_.events, acquires_it)) return;
-    const auto last =
-        std::ranges::find_if(unit.events.rbegin(), unit.events.rend(),
-                             [&](const Event* event) { return event->answered <= side.span.from; });
-    found(Mechanism::no_grant, side, held, *last, "no grant");
+    // Its last attempt says more than the clean-up after it.
+    const Event* const last = std::ranges::max(unit.events, {}, [&](const Event* event) {
+      return std::tuple(event->answered <= side.span.from,
+                        operation_of(*event, LockKind::acquire) != nullptr, event->index);
+    });
+    found(Mechanism::no_grant, side, held, last, "no grant");
   }
 
   void explain_common_lock(const Side& a, const HeldLock& one, const Side& b,

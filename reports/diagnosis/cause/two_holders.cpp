@@ -110,6 +110,7 @@ bool explain_removal(const Investigation& run, const LockHistory& history, Cause
                         ? Mechanism::file_deleted
                         : mechanism_of_removal(run, *hold, time_of(*request));
   cause.holder = hold == history.holds.back() ? cause.units.back() : cause.units.front();
+  if (request->protocol == Protocol::file) cause.stores = Stores::files;
   cause.facts.insert({{"lock", access->object}, {"remover", request->client}});
   cause.marks.insert({{own, ""}, {request, "in use"}});
   return true;
@@ -212,15 +213,18 @@ bool explain_failed_write(const Investigation& run, const LockHistory& history, 
 }
 
 /// The holder itself ended its grant. If its node has other holders, the history shows the rest.
-bool explain_own_release(const Investigation& run, const LockHistory& history, Cause& cause) {
+bool explain_own_release(const Investigation& run, const LockHistory& history,
+                         const Reason& recorded, Cause& cause) {
   if (!history.interference) return false;
   const auto& [hold, own, request, access] = *history.interference;
   const bool has_other_tasks = std::ranges::any_of(run.record().beliefs, [&](const Belief& one) {
     return (one.process != hold->process || one.holder != hold->holder) &&
            client_name(run.record(), one.process) == own->client;
   });
+  const bool is_release = release_of(*request, {}) != nullptr ||
+                          recorded.assumption == Assumption::own_commands_spare_it;
   if (request->client != own->client || hold != history.holds.front() ||
-      hold->to <= history.until || has_other_tasks || release_of(*request, {}) == nullptr ||
+      hold->to <= history.until || has_other_tasks || !is_release ||
       may_have_ended(run, *own, access->object, time_of(*request)))
     return false;
   cause.mechanism = Mechanism::own_release;
@@ -231,12 +235,13 @@ bool explain_own_release(const Investigation& run, const LockHistory& history, C
 }
 
 /// The names that rest on the holders' own requests, whatever the server's record says.
-bool explain_admission(const Investigation& run, const LockHistory& history, Cause& cause) {
+bool explain_admission(const Investigation& run, const LockHistory& history, const Reason& recorded,
+                       Cause& cause) {
   const Incident& incident = *run.failure.incident;
   const Unit* const a = cause.units.front();
   const Unit* const b = cause.units.back();
   const bool has_independent_servers = run.record().cluster.groups.empty();
-  return explain_own_release(run, history, cause) ||
+  return explain_own_release(run, history, recorded, cause) ||
          (has_independent_servers &&
           (explain_minority(history.data.lead_up_to(*incident.second), b, cause) ||
            explain_minority(history.data.lead_up_to(*incident.first), a, cause))) ||
@@ -296,7 +301,8 @@ Cause cause_of_two_holders(const Investigation& run, const LockHistory& history,
     if (origin_of(*hold, run.record()) == HoldOrigin::reported)
       cause.labels[unit] = lane_of_hold(history, *hold, run.record());
   }
-  if (!explain_admission(run, history, cause)) explain_grants(run, history, recorded, cause);
+  if (!explain_admission(run, history, recorded, cause))
+    explain_grants(run, history, recorded, cause);
   if (cause.mechanism == Mechanism::none) cause.anomaly = Anomaly::unknown;
   return cause;
 }

@@ -38,7 +38,7 @@ TEST(CheckReport, AJUnitFailurePointsToItsSourceLines) {
 
 TEST(CheckReport, ALibrarysRequestIsReportedAtItsCallerAndNamesBoth) {
   Diagnosis diagnosis;
-  StoryStep& step = diagnosis.steps.emplace_back(StoryStep{.text = "DEL job"});
+  StoryStep& step = diagnosis.steps.emplace_back(StoryStep{.who = "client-1", .text = "DEL job"});
   step.detail.code_rank = 1;
   step.detail.code = {.file = "job.py", .line = 7};
   step.detail.stack = {
