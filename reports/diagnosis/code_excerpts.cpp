@@ -22,7 +22,9 @@ CodeExcerpt excerpt_of_request(const StoryStep& step) {
   const std::vector<SourceLine>& stack = step.detail.stack;
   CodeExcerpt excerpt{&step, sender_line_of(step)};
   for (const SourceLine& frame : stack | std::views::drop(1)) {
-    if (frame.is_installed && excerpt.callers.size() == most_library_callers) continue;
+    // Of the library's callers, the nearest and the outermost are kept.
+    if (frame.is_installed && excerpt.callers.size() == most_library_callers)
+      excerpt.callers.pop_back();
     excerpt.callers.push_back(frame);
     if (!frame.is_installed) break;
   }

@@ -1,6 +1,7 @@
 #include "reports/diagnosis/cause/request_code.hpp"
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "core/events.hpp"
@@ -35,9 +36,13 @@ std::string kind_of_request(const Outcome& outcome, std::size_t key) {
 /// equal throughout, as in a pipeline, do not show where the helpers end.
 std::size_t count_helpers(const Outcome& outcome, std::size_t key, const auto& frames_in) {
   const Frames frames = frames_in(outcome.stacks.at(key));
+  std::set<std::string> own_kinds;
+  for (const auto& [other_key, other] : outcome.stacks) {
+    if (frames_in(other) == frames) own_kinds.insert(kind_of_request(outcome, other_key));
+  }
   std::size_t most = 0;
   for (const auto& [other_key, other] : outcome.stacks) {
-    if (kind_of_request(outcome, other_key) == kind_of_request(outcome, key)) continue;
+    if (own_kinds.contains(kind_of_request(outcome, other_key))) continue;
     const Frames other_frames = frames_in(other);
     const auto first_own = std::ranges::mismatch(frames, other_frames).in1;
     if (first_own != frames.end())
@@ -95,7 +100,8 @@ Frames library_frames(const Frames& frames, std::size_t first, const std::string
 
 void set_code(Frames library, const Frames& own, std::size_t first_own, StepDetail& detail) {
   detail.stack = std::move(library);
-  if (detail.stack.size() >= most_shown_frames) detail.stack.resize(most_shown_frames - 1);
+  // The outermost one stays, because it is the function that the program has called.
+  while (detail.stack.size() >= most_shown_frames) detail.stack.erase(detail.stack.end() - 2);
   if (own.empty()) return;
   detail.code = own[first_own];
   for (const SourceLine& frame : std::span(own).subspan(first_own)) {

@@ -218,7 +218,8 @@ bool explain_own_release(const Investigation& run, const LockHistory& history,
   if (!history.interference) return false;
   const auto& [hold, own, request, access] = *history.interference;
   const bool has_other_tasks = std::ranges::any_of(run.record().beliefs, [&](const Belief& one) {
-    return (one.process != hold->process || one.holder != hold->holder) &&
+    const bool overlaps = &one != hold && one.from <= request->sent && one.to > hold->from;
+    return (overlaps || one.holder != hold->holder) &&
            client_name(run.record(), one.process) == own->client;
   });
   const bool is_release = release_of(*request, {}) != nullptr ||
