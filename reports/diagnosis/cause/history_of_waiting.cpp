@@ -7,6 +7,7 @@
 #include "core/lock_use.hpp"
 #include "reports/diagnosis/cause/lock_history.hpp"
 #include "reports/diagnosis/cause/request_code.hpp"
+#include "reports/diagnosis/code_excerpts.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -176,7 +177,9 @@ std::vector<StoryStep> silence_steps(const Outcome& outcome, const std::string& 
     if (stack.frames.empty() || (has_library && stack.called == 0)) continue;
     StoryStep step = silence;
     add_code(stack, step.detail);
-    if (!stack.standard_call.empty()) step.text = "waits in " + stack.standard_call;
+    const std::string& call =
+        stack.standard_call.empty() ? sender_line_of(step).function : stack.standard_call;
+    if (!call.empty()) step.text = "waits in " + call;
     const auto is_same = [&](const StoryStep& one) {
       return one.detail.stack == step.detail.stack;
     };
