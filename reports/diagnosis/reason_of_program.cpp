@@ -258,7 +258,10 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
 
 Reason plugin_reason(const Outcome& outcome, const Failure& failure, Reason reason) {
   const Record& record = outcome.record;
+  // The simulated Redis recognizes a lock only by the name of its key.
+  const auto is_redis = [](const NodeSpan& span) { return span.node.starts_with("redis-"); };
   if (!failure.incident || reason.assumption != Assumption::granted_first ||
+      std::ranges::none_of(record.nodes, is_redis) ||
       std::ranges::count(record.service, GrantChange::granted, &ServiceEvent::change) > 0)
     return reason;
   reason = unknown_reason(

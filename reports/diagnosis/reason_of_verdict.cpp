@@ -298,8 +298,8 @@ Reason recorded_reason(const Outcome& outcome, const Failure& failure) {
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
   Reason reason = recorded_reason(outcome, failure);
-  reason = uses_real_programs(outcome.scenario) ? program_reason(outcome, failure, std::move(reason))
-                                                : plugin_reason(outcome, failure, std::move(reason));
+  const auto refine = uses_real_programs(outcome.scenario) ? program_reason : plugin_reason;
+  reason = refine(outcome, failure, std::move(reason));
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
   // Peers that grant the lock to each other would also issue the tokens, and with the same flaw.

@@ -146,8 +146,8 @@ class Corpus(unittest.TestCase):
 
     def test_each_wrong_program_states_what_its_cause_must_name(self):
         for case in self.cases:
-            # The rounds at first sight were labelled with a status only.
-            if "bug" in case["accepted"] and case["kind"] != "own-locks":
+            # The rounds at first sight were labelled with a status, and at most a function.
+            if "bug" in case["accepted"] and case["kind"] not in ("own-locks", "library-bugs"):
                 self.assertTrue(case["statements"], case["name"])
                 for pattern in case["statements"]:
                     self.assertIsNone(re.search(pattern, ""), case["name"])

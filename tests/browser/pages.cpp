@@ -121,6 +121,7 @@ int main(int count, char** words) {
   std::ofstream(folder + "/odds.html") << lockstep::reports::odds_page(lockstep::odds());
   const lockstep::reports::TestReport many = lockstep::reports::report_with_findings(30);
   std::ofstream(folder + "/findings.html") << test_page(many);
-  std::ofstream(folder + "/targets.html") << lockstep::reports::tests_page({many, many, many}, {"a", "b", "c"});
+  std::ofstream(folder + "/targets.html")
+      << lockstep::reports::tests_page({many, many, many}, {"a", "b", "c"});
   return 0;
 }

@@ -12,7 +12,6 @@
 #include "harness/assess/experiments/director.hpp"
 #include "harness/directed/load_shrinking.hpp"
 #include "harness/shrink.hpp"
-#include "reports/diagnosis/severity.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -122,8 +121,7 @@ void Reduction::try_controls() {
   // A pause destroys nothing. It may only have hastened a leak, which a longer run shows too.
   const auto is_pause = [](const Fault& fault) { return fault.kind == FaultKindId::gc_pause; };
   if (type_.is_program && symptom_.kind == FindingKind::bug && !scenario_.faults.empty() &&
-      reports::blocks_progress(symptom_.property) &&
-      std::ranges::all_of(scenario_.faults, is_pause)) {
+      symptom_.property == "deadlock-freedom" && std::ranges::all_of(scenario_.faults, is_pause)) {
     Scenario longer = without_faults(scenario_, 1).front();
     longer.duration *= 2;
     keep(std::move(longer));

@@ -20,9 +20,10 @@ using Names = std::set<std::string>;
 /// A program sends its release this soon after its `releases` line.
 constexpr Duration time_to_release = 50ms;
 
+/// After NOSCRIPT, a client loads the script and repeats its request.
 bool is_program_request(const Event& event, const EventLog& log) {
-  return log.is_from_application(event) && event.protocol != Protocol::output &&
-         !is_preamble(event) && event.server != "resource";
+  return event.result.code != "NOSCRIPT" && log.is_from_application(event) &&
+         event.protocol != Protocol::output && !is_preamble(event) && event.server != "resource";
 }
 
 /// With their IDs, unlike data_of.

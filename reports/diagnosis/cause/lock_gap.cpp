@@ -68,10 +68,11 @@ class GapFinder {
   }
 
   /// SET NX also gives data its first value. A key that the race is about is no lock.
-  static bool is_first_value(const GuardedSpan& span, const LockOperation& operation) {
-    return span.first != nullptr && operation.scope == LockOperation::Scope::key &&
+  static bool is_first_value(const GuardedSpan& span, LockOperation::Scope scope,
+                             const std::string& key) {
+    return span.first != nullptr && scope == LockOperation::Scope::key &&
            std::ranges::any_of(std::array{span.first, span.last}, [&](const Event* access) {
-             return std::ranges::count(access->accesses, operation.lock, &DataAccess::object) > 0;
+             return std::ranges::count(access->accesses, key, &DataAccess::object) > 0;
            });
   }
 
@@ -105,7 +106,7 @@ class GapFinder {
         if (span.first == nullptr && operation.scope == LockOperation::Scope::key &&
             !may_be_behind_holds(run_, operation.lock))
           continue;
-        if (is_first_value(span, operation)) continue;
+        if (is_first_value(span, operation.scope, operation.lock)) continue;
         side.refusal = operation.succeeded ? nullptr : event;
         if (!operation.succeeded) continue;
         HeldLock lock = held_lock(unit, *event, operation);
@@ -125,6 +126,7 @@ class GapFinder {
       if (span.first == nullptr && grant.scope == LockOperation::Scope::key &&
           !may_be_behind_holds(run_, grant.key))
         continue;
+      if (is_first_value(span, grant.scope, grant.key)) continue;
       const Unit* const owner = unit_with(run_.units, acquire);
       if (owner != nullptr && owner->request != nullptr) continue;
       side.locks.push_back(

@@ -221,17 +221,18 @@ class WaitSearch {
 
   /// The client has asked for the lock since its last request, but only within its own process.
   bool explain_silence(const Event& last) {
+    WorldTime silent_since{};
+    for (const Event& event : log_.events) {
+      if (event.client != last.client || event.protocol == Protocol::output) continue;
+      if (is_open(event)) return false;
+      silent_since = std::max(silent_since, time_of(event));
+    }
     const auto attempt = std::ranges::find_if(record_.history, [&](const Op& op) {
-      return op.f == "acquire" && op.type == OpType::invoke && op.time >= time_of(last) &&
+      return op.f == "acquire" && op.type == OpType::invoke && op.time >= silent_since &&
              client_name(record_, op.process) == last.client;
     });
     if (attempt == record_.history.end() || record_.ended_at - attempt->time < 2 * in_flight)
       return false;
-    const bool sends = std::ranges::any_of(log_.events, [&](const Event& event) {
-      return event.client == last.client && event.protocol != Protocol::output &&
-             (is_open(event) || event.sent >= attempt->time);
-    });
-    if (sends) return false;
     const auto open = std::ranges::count_if(log_.connections, [&](const ObservedConnection& one) {
       return one.client == last.client && one.server == last.server && one.closed == never;
     });

@@ -145,7 +145,7 @@ TEST_F(Causes, TwoInsertsAfterTwoEmptyReadsAreADoubleInsert) {
   for (const int client : {1, 2})
     sql(client, "INSERT INTO users (email) VALUES ('a')", "INSERT 0 1");
   EXPECT_EQ(cause(), "double-insert/no-lock");
-  EXPECT_THAT(diagnosis.fix.text, HasSubstr("unique index on users for email"));
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("unique index on users for (email)"));
 }
 
 TEST_F(Causes, ARowThatTwoUnitsReadAndDeleteIsUsedTwice) {

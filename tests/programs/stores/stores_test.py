@@ -67,9 +67,9 @@ class Case(unittest.TestCase):
         done = self.lockstep(project, *(arguments or ["run", "."]))
         return " ".join((done.stdout + done.stderr).split())
 
-    def requests(self, project):
+    def requests(self, project, status="PASS"):
         said = self.said(project, "run", ".", "--export", "events=events.jsonl")
-        self.assertRegex(said, "^PASS")
+        self.assertRegex(said, f"^{status}")
         self.assertNotIn("cannot read", said)
         events = map(json.loads, (self.directory / "events.jsonl").read_text().splitlines()[1:])
         return "\n".join(f"{one['text']} -> {one['reply']}" for one in events
@@ -173,7 +173,7 @@ class Sqlite(Case):
             self.assertIn(steps, " ".join(re.findall(r"SQLite (\w+)", requests)))
 
     def test_locks_of_open_file_descriptions_show_a_transaction_too(self):
-        requests = self.requests('app.command = "/usr/bin/python3 description_locks.py"')
+        requests = self.requests('app.command = "/usr/bin/python3 description_locks.py"', "UNKNOWN")
         self.assertEqual(re.findall(r"SQLite (\w+)", requests)[-4:],
                          ["READ", "LOCK", "EXCLUSIVE", "UNLOCK"])
 

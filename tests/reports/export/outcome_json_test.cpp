@@ -92,9 +92,12 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   EXPECT_THAT(differences, testing::IsEmpty());
   std::vector<std::string> missing;
   unused(root, root, document, "", missing);
-  EXPECT_THAT(missing, testing::UnorderedElementsAre(".verb", ".status", ".diagnosis.window",
-                                                     ".diagnosis.differences"))
-      << "--json and experiments add these";
+  EXPECT_THAT(missing, testing::UnorderedElementsAre(
+                           ".verb", ".status", ".diagnosis.window", ".diagnosis.differences",
+                           ".diagnosis.code[] is empty", ".diagnosis.steps[].stack[] is empty",
+                           ".diagnosis.steps[].surrounding",
+                           ".diagnosis.steps[].first_surrounding"))
+      << "--json, experiments and source lines add these";
 }
 
 TEST(OutcomeJson, SaysWhatHappened) {

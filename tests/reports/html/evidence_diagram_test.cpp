@@ -11,7 +11,7 @@ using testing::Not;
 
 StoryStep write_to(const std::string& table, const std::string& lane) {
   return {.who = lane,
-          .text = "INSERT INTO " + table + " by " + lane,
+          .text = "INSERT INTO " + table + " for " + lane.back(),
           .detail = {.lane = lane, .object = table, .writes = true}};
 }
 
@@ -25,8 +25,8 @@ TEST(EvidenceDiagramRows, IncludeEachLanesWriteToTheDamagedData) {
   };
   EXPECT_THAT(first_rows(), Not(HasSubstr("INTO tickets")));
   diagnosis.differences = {{"tickets", "seat = 2", "seat = 1"}};
-  EXPECT_THAT(first_rows(), HasSubstr("INTO tickets by app-1"));
-  EXPECT_THAT(first_rows(), HasSubstr("INTO tickets by app-2"));
+  EXPECT_THAT(first_rows(), HasSubstr("INTO tickets for 1"));
+  EXPECT_THAT(first_rows(), HasSubstr("INTO tickets for 2"));
 }
 
 }  // namespace
