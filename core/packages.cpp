@@ -61,6 +61,13 @@ std::string path_in_package(const std::string& file) {
 
 void add_outer_frame(SourceLine frame, bool is_own, CallStack& stack) {
   if (!is_own && frame.library.empty()) frame.library = package_of(frame.file);
+  // Python gives a comprehension a frame of its own, on the line of the function that has it.
+  std::vector<SourceLine>& known = is_own ? stack.frames : stack.installed;
+  if (!known.empty() && known.back().function.starts_with('<') && known.back().file == frame.file &&
+      known.back().line == frame.line) {
+    known.back().function = frame.function;
+    return;
+  }
   const bool is_inside_own_code = stack.frames.empty();
   if (is_own) {
     if (is_inside_own_code && !stack.installed.empty())

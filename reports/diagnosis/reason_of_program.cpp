@@ -111,6 +111,26 @@ bool is_beyond_code(const Reason& reason) {
   return std::ranges::count(limits, reason.assumption) > 0;
 }
 
+/// A simulated service calls it a release whenever a client ends a grant. That client may have
+/// overwritten the key, and the service cannot tell the tasks of one node apart.
+bool misreads_release(const Investigation& run, const LockHistory& history, const Reason& reason) {
+  const Record& record = run.record();
+  const bool is_own = reason.assumption == Assumption::own_commands_spare_it;
+  if ((!is_own && reason.assumption != Assumption::release_of_its_own) ||
+      reason.decisive.of != Source::Of::service)
+    return false;
+  const ServiceEvent& end = record.service[reason.decisive.index];
+  const auto only_overwrites = [&](const Event* request) {
+    return end.by >= 0 && request->client == client_name(record, end.by) &&
+           request->sent <= end.at && end.at <= request->replied && is_change(*request) &&
+           std::ranges::all_of(request->accesses, [](const DataAccess& access) {
+             return access.kind == DataAccess::Kind::overwrite;
+           });
+  };
+  return (is_own && has_other_tasks(*history.holds.front(), record)) ||
+         std::ranges::any_of(history.data.requests(), only_overwrites);
+}
+
 /// Without a name, the cause states what the history shows, and has no fix.
 void state_observation(const LockHistory& history, const Record& record, Reason& reason) {
   const auto is_silent = [&](const Belief* hold) {
@@ -140,14 +160,20 @@ Reason overlap_of_programs(const Investigation& run, Reason reason) {
   const Cause cause = cause_of_two_holders(run, history, reason);
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
+  } else if (misreads_release(run, history, reason)) {
+    reason = {.clause = fmt::format("{} acquired the lock while {} still held it",
+                                    lane_of_hold(history, *history.holds.back(), record),
+                                    lane_of_hold(history, *history.holds.front(), record))};
+    state_observation(history, record, reason);
   } else if (reason.title.empty() && !reason.assumption) {
     state_observation(history, record, reason);
   }
   if (add_messages(run, reason)) return reason;
   // Nobody has asked anybody, which suggests that the lock is not meant to be exclusive.
-  const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore &&
-                                 !record.claims.readers && record.resource.empty() &&
-                                 run.log().grants_of_holds.empty() && record.cluster.groups.empty();
+  const bool may_be_undeclared = run.blame.needs_no_fault() && record.service.empty() &&
+                                 !record.claims.semaphore && !record.claims.readers &&
+                                 record.resource.empty() && run.log().grants_of_holds.empty() &&
+                                 record.cluster.groups.empty();
   if (may_be_undeclared && reason.title == unknown_title)
     reason.clause +=
         R"(. If several may hold this lock, its `holds` line lacks "permits" or "shared")";
@@ -251,8 +277,12 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
   if (blocks_progress(failure.property) || failure.property == "replicas-recover")
     return stuck_programs(run, std::move(reason));
   if (!is_about_holds(failure.property)) return reason;
-  if (const std::optional<LockHistory> history = history_of_holds(run))
-    add_history(run, *history, {}, true, reason);
+  const std::optional<LockHistory> history = history_of_holds(run);
+  if (!history) return reason;
+  // Two threads of one process may also get the lock because its data was damaged.
+  if (failure.property == "belief-exclusion" && !history->observation.empty())
+    state_observation(*history, record, reason);
+  add_history(run, *history, {}, true, reason);
   return reason;
 }
 

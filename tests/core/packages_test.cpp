@@ -26,5 +26,12 @@ TEST(Packages, AFrameworkAroundTheProgramIsNotCalledByIt) {
   EXPECT_EQ(stack.frames.at(0).library, "mutex");
 }
 
+TEST(Packages, AComprehensionIsAPartOfTheFunctionOnItsLine) {
+  CallStack stack;
+  add_outer_frame({"job.py", 7, "<listcomp>"}, true, stack);
+  add_outer_frame({"job.py", 7, "attempt"}, true, stack);
+  EXPECT_EQ(stack.frames, (std::vector<SourceLine>{{"job.py", 7, "attempt"}}));
+}
+
 }  // namespace
 }  // namespace lockstep

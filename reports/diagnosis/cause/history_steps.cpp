@@ -249,6 +249,15 @@ class HistorySteps {
 
 }  // namespace
 
+bool has_other_tasks(const Belief& hold, const Record& record) {
+  // Lockstep numbers the holds that have no name, so a number need not stand for a task.
+  if (!hold.holder.empty() && !hold.holder.starts_with('#')) return true;
+  return std::ranges::any_of(record.beliefs, [&](const Belief& other) {
+    return &other != &hold && other.from < hold.to && hold.from < other.to &&
+           client_name(record, other.process) == client_name(record, hold.process);
+  });
+}
+
 std::string lane_of_hold(const LockHistory& history, const Belief& hold, const Record& record) {
   const std::string client = client_name(record, hold.process);
   char letter = 'a';

@@ -39,6 +39,9 @@ std::optional<LockHistory> history_of_holds(const Investigation& run);
 /// For a client that does not get the lock. `last` is its last request.
 LockHistory history_of_waiting(const Investigation& run, const Event& last);
 
+/// Whether other threads or tasks of the hold's node use the lock too.
+bool has_other_tasks(const Belief& hold, const Record& record);
+
 /// The name of a hold's lane: its node, and its thread or task if the node has several holds.
 std::string lane_of_hold(const LockHistory& history, const Belief& hold, const Record& record);
 

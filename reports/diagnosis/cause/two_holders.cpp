@@ -217,19 +217,12 @@ bool explain_own_release(const Investigation& run, const LockHistory& history,
                          const Reason& recorded, Cause& cause) {
   if (!history.interference) return false;
   const auto& [hold, own, request, access] = *history.interference;
-  const bool has_other_tasks = std::ranges::any_of(run.record().beliefs, [&](const Belief& one) {
-    const bool overlaps = one.from <= request->sent && one.to > hold->from;
-    // Lockstep numbers the holds that have no name, so two numbers need not be two tasks.
-    const bool has_other_name = one.holder != hold->holder && !one.holder.starts_with('#');
-    return &one != hold && (overlaps || has_other_name) &&
-           client_name(run.record(), one.process) == own->client;
-  });
   // A simulated service knows that the grant was still in force.
   const bool ends_grant = recorded.assumption == Assumption::own_commands_spare_it ||
                           (release_of(*request, {}) != nullptr &&
                            !may_have_ended(run, *own, access->object, time_of(*request)));
   if (request->client != own->client || hold != history.holds.front() ||
-      hold->to <= history.until || has_other_tasks || !ends_grant)
+      hold->to <= history.until || has_other_tasks(*hold, run.record()) || !ends_grant)
     return false;
   cause.mechanism = Mechanism::own_release;
   cause.holder = cause.units.front();

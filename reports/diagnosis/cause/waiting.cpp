@@ -158,7 +158,8 @@ class WaitSearch {
           return renews(*one, held.lock);
         });
     const Event* const renewal = expires ? needless_renewal(*holder, held.lock) : nullptr;
-    if ((expires && renewal == nullptr) || (has_died && !is_key)) return false;
+    // After a holder's death, whatever extends its lock comes from a waiter.
+    if ((expires && (renewal == nullptr || has_died)) || (has_died && !is_key)) return false;
     cause_.marks[acquire] = "still held";
     cause_.holder = holder;
     cause_.facts["lock"] = held.lock;
@@ -233,6 +234,12 @@ class WaitSearch {
     });
     if (attempt == record_.history.end() || record_.ended_at - attempt->time < 2 * in_flight)
       return false;
+    // An attempt that Lockstep has inferred from a request says nothing about the time after it.
+    const bool has_said_so = std::ranges::any_of(log_.events, [&](const Event& event) {
+      return event.client == last.client && event.protocol == Protocol::output &&
+             event.action == Event::Action::report && event.sent == attempt->time;
+    });
+    if (!has_said_so || death_between(record_, last.client, attempt->time) != never) return false;
     const auto open = std::ranges::count_if(log_.connections, [&](const ObservedConnection& one) {
       return one.client == last.client && one.server == last.server && one.closed == never;
     });

@@ -158,6 +158,25 @@ TEST_F(Causes, ARowThatTwoUnitsReadAndDeleteIsUsedTwice) {
   EXPECT_THAT(diagnosis.fix.text, HasSubstr("Check how many rows were deleted"));
 }
 
+TEST_F(Causes, TheSecondToDeleteARowMayBeTheRivalAndSelectItFromAList) {
+  for (const int client : {1, 2}) sql(client, "SELECT c FROM codes WHERE lower(c) = 'a'", "5");
+  sql(1, "DELETE FROM codes WHERE id IN (1)", "DELETE 1");
+  sql(2, "DELETE FROM codes WHERE id IN (1)", "DELETE 0");
+  EXPECT_EQ(cause(), "double-use/no-lock");
+}
+
+TEST_F(Causes, TheEvidenceForAMissingItemFollowsItAndNotTheLastChanges) {
+  redis(1, {"LPUSH", "jobs", "order-17"});
+  redis(2, {"RPOP", "jobs"});
+  redis(3, {"SADD", "done", "order-18"});
+  outcome.record.application.invariants = {{.status = Status::violated, .missing = "order-17"}};
+  diagnosis = diagnosis_of(*this, "invariants", outcome, false);
+  EXPECT_THAT(diagnosis.cause, HasSubstr("follows the missing item order-17"));
+  ASSERT_THAT(diagnosis.evidence, testing::SizeIs(2));
+  EXPECT_THAT(diagnosis.evidence.back().text, HasSubstr("RPOP jobs"));
+  EXPECT_EQ(diagnosis.evidence.back().mark, "last seen");
+}
+
 TEST_F(Causes, ASetNxThatGivesTheDataItsFirstValueIsNoLock) {
   for (const int client : {1, 2}) {
     redis(client, {"SET", "balance", "100", "NX"});

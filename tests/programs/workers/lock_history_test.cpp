@@ -93,6 +93,32 @@ say("releases")
   EXPECT_THAT(evidence, Not(Contains(HasSubstr("progress"))));
 }
 
+TEST_F(HistoryOfALock, AHolderThatDeletesItsOwnLockIsNotAdvisedToUseAnotherToken) {
+  diagnose("belief-exclusion", R"(
+time.sleep(0 if me == "client-1" else 0.2)
+acquire("job", "PX", 9000)
+say("holds")
+time.sleep(1)
+redis("EVAL", "return redis.call('DEL', KEYS[1])", 1, "job")
+time.sleep(2)
+say("releases")
+)");
+  EXPECT_EQ(diagnosis.mechanism, "own-release");
+  EXPECT_THAT(diagnosis.fix.text, Not(HasSubstr("token")));
+}
+
+TEST_F(HistoryOfALock, AWriteOverAnotherClientsLockIsNotCalledARelease) {
+  diagnose("belief-exclusion", R"(
+time.sleep(0 if me == "client-1" else 0.2)
+redis("SET", "job", me, "PX", 9000)
+say("holds")
+time.sleep(2)
+say("releases")
+)");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("client-2 overwrote job with SET"));
+  EXPECT_THAT(diagnosis.cause, Not(HasSubstr("released")));
+}
+
 TEST_F(HistoryOfALock, ShowsWhatEachPeerHadReceivedBeforeItsHold) {
   scenario.clients = 3;
   scenario.lock_settings.put("service", std::string("none"));
