@@ -225,7 +225,7 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
   if (!results) return complain(results.error());
   if (context.verbose && !context.terminal.quiet) print_copies(context.terminal.err);
   const reports::CheckSuite suite = suite_of_all(results->reports);
-  const auto exported = write_exports(*exports, suite);
+  const auto exported = write_exports(*exports, in_workspace(suite, context.terminal));
   if (!exported) return complain(exported.error());
   if (saves) {
     results->files.insert(results->files.end(), exported->begin(), exported->end());

@@ -103,6 +103,7 @@ std::string markdown_details(const CheckCase& one) {
   if (one.failure.empty() || one.steps.empty()) return "";
   std::string text = fmt::format("\n#### {}\n\n", in_markdown(one.name));
   for (const std::string& line : detail_lines(one)) text += in_markdown(line) + "\n\n";
+  if (one.line > 0) text += fmt::format("At {}:{}\n\n", in_markdown(one.file), one.line);
   for (const std::string& step : one.steps) text += "1. " + in_markdown(step) + "\n";
   return text;
 }

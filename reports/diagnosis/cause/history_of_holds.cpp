@@ -184,7 +184,7 @@ class HoldsHistory {
         if (change.by >= 0 && request->client == client_name(record_, change.by) &&
             request->sent <= change.at && change.at <= request->replied) {
           history_.until = std::max(history_.until, time_of(*request));
-          add_deciding(request);
+          add_with_its_check(request);
         }
       }
     }

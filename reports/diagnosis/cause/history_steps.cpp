@@ -3,7 +3,6 @@
 #include <ranges>
 
 #include "core/sorting.hpp"
-#include "core/without_ids.hpp"
 #include "reports/diagnosis/cause/lock_history.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
 #include "reports/wording/plain.hpp"
@@ -17,11 +16,9 @@ constexpr std::size_t statement_columns = 150;
 constexpr std::size_t most_history_steps = 40;
 
 bool has_same_result(const Event& one, const Event& other) {
-  // A single digit is a count or a truth value, and not an ID.
-  if (one.result.text.size() == 1 && one.result.text != other.result.text) return false;
   return one.result.status == other.result.status && is_change(one) == is_change(other) &&
          (one.answered == never) == (other.answered == never) &&
-         without_ids(one.result.text) == without_ids(other.result.text);
+         one.result.text == other.result.text;
 }
 
 /// A script's hash does not say what it did, but the server has seen its commands.

@@ -98,6 +98,21 @@ Frames library_frames(const Frames& frames, std::size_t first, const std::string
   return kept;
 }
 
+/// A driver may queue a request until it is connected, and then sends it without its caller. Other
+/// requests of that kind stand in for it, if all of them come from one place.
+std::size_t key_with_caller(const Outcome& outcome, std::size_t key) {
+  if (!outcome.stacks.at(key).frames.empty()) return key;
+  std::size_t found = key;
+  for (const auto& [other_key, other] : outcome.stacks) {
+    if (other.frames.empty() ||
+        kind_of_request(outcome, other_key) != kind_of_request(outcome, key))
+      continue;
+    if (found != key && outcome.stacks.at(found).frames.front() != other.frames.front()) return key;
+    found = other_key;
+  }
+  return found;
+}
+
 void set_code(Frames library, const Frames& own, std::size_t first_own, StepDetail& detail) {
   detail.stack = std::move(library);
   // The outermost one stays, because it is the function that the program has called.
@@ -113,9 +128,9 @@ void set_code(Frames library, const Frames& own, std::size_t first_own, StepDeta
 
 void add_code(const Outcome& outcome, std::size_t key, const std::string& command,
               StepDetail& detail) {
-  const auto found = outcome.stacks.find(key);
-  if (found == outcome.stacks.end()) return;
-  const CallStack& stack = found->second;
+  if (!outcome.stacks.contains(key)) return;
+  key = key_with_caller(outcome, key);
+  const CallStack& stack = outcome.stacks.at(key);
   // A thread that sends all requests of its library says nothing about any of them.
   const bool is_transport =
       !stack.requester.empty() && std::ranges::any_of(outcome.stacks, [&](const auto& other) {

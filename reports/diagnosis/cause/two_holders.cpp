@@ -61,7 +61,7 @@ bool explain_race_for_lock(const Investigation& run, const LockHistory& history,
     cause.stores = b->write->protocol == Protocol::redis ? Stores::redis : Stores::other;
     cause.facts["object"] = b->access->object;
     cause.facts["a"] = lane_of_hold(history, *hold, run.record());
-    cause.marks = {{a->read, ""}, {a->write, ""}, {b->read, "stale"}, {b->write, "again"}};
+    cause.marks = {{a->read, ""}, {a->write, ""}, {b->read, "stale"}, {b->write, "overwrites"}};
     return true;
   }
   return false;

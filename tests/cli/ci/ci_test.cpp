@@ -1,6 +1,7 @@
 #include <csignal>
 #include <map>
 
+#include "cli/check/output.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -214,6 +215,17 @@ TEST_F(Ci, ErrorsPointIntoTheFile) {
           error_of(check("../a", "safe")) +
           error_of(check("a", "safe") + ",\n" + check("a", "safe")) + error_of("oops"));
   EXPECT_EQ(lockstep_with({"ci", path("absent.json")}).code, ExitCode::bad_file);
+}
+
+TEST_F(Ci, AFindingsFileStartsAtTheTopOfTheWorkspace) {
+  std::filesystem::create_directories(path("repo/billing"));
+  std::ofstream(path("repo/billing/job.py")) << "pass\n";
+  std::ostringstream out;
+  Terminal terminal{out, out};
+  terminal.environment = [&](const std::string&) { return std::optional(path("repo")); };
+  reports::CheckCase one{"bad", "broken"};
+  one.file = path("repo/billing/job.py");
+  EXPECT_EQ(in_workspace({"s", "1", {one}}, terminal).cases.front().file, "billing/job.py");
 }
 
 TEST_F(Ci, GitHubAndJUnitAreTold) {
