@@ -169,7 +169,8 @@ TEST_F(Causes, TheEvidenceForAMissingItemFollowsItAndNotTheLastChanges) {
   redis(1, {"LPUSH", "jobs", "order-17"});
   redis(2, {"RPOP", "jobs"});
   redis(3, {"SADD", "done", "order-18"});
-  outcome.record.application.invariants = {{.status = Status::violated, .missing = "order-17"}};
+  outcome.record.application.invariants = {
+      {.name = "done", .status = Status::violated, .missing = "order-17"}};
   diagnosis = diagnosis_of(*this, "invariants", outcome, false);
   EXPECT_THAT(diagnosis.cause, HasSubstr("follows the missing item order-17"));
   ASSERT_THAT(diagnosis.evidence, testing::SizeIs(2));

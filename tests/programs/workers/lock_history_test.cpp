@@ -99,7 +99,7 @@ time.sleep(0 if me == "client-1" else 0.2)
 acquire("job", "PX", 9000)
 say("holds")
 time.sleep(1)
-redis("EVAL", "return redis.call('DEL', KEYS[1])", 1, "job")
+redis("EVAL", "redis.call('DEL', KEYS[1]) return 1", 1, "job")
 time.sleep(2)
 say("releases")
 )");
