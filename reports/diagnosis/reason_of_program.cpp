@@ -131,6 +131,20 @@ bool misreads_release(const Investigation& run, const LockHistory& history, cons
          std::ranges::any_of(history.data.requests(), only_overwrites);
 }
 
+/// A client that overwrote the lock without reading it has not taken it for free or expired.
+bool misreads_takeover(const LockHistory& history, const Reason& reason) {
+  if (reason.assumption != Assumption::found_and_taken_at_once || !history.interference)
+    return false;
+  const auto& [hold, own, request, access] = *history.interference;
+  const auto is_its_check = [&](const Event* one) {
+    return one->client == request->client && one->sent <= request->sent &&
+           std::ranges::any_of(one->accesses, [&](const DataAccess& read) {
+             return !read.writes() && read.object == access->object;
+           });
+  };
+  return request->script.empty() && std::ranges::none_of(history.data.requests(), is_its_check);
+}
+
 /// Without a name, the cause states what the history shows, and has no fix.
 void state_observation(const LockHistory& history, const Record& record, Reason& reason) {
   const auto is_silent = [&](const Belief* hold) {
@@ -160,7 +174,7 @@ Reason overlap_of_programs(const Investigation& run, Reason reason) {
   const Cause cause = cause_of_two_holders(run, history, reason);
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
-  } else if (misreads_release(run, history, reason)) {
+  } else if (misreads_release(run, history, reason) || misreads_takeover(history, reason)) {
     reason = {.clause = fmt::format("{} acquired the lock while {} still held it",
                                     lane_of_hold(history, *history.holds.back(), record),
                                     lane_of_hold(history, *history.holds.front(), record))};

@@ -80,7 +80,11 @@ class HoldsHistory {
             .until = std::max(last_.from, run.failure.incident ? WorldTime() : run.failure.to)} {}
 
   LockHistory build() && {
-    for (const Belief* hold : history_.holds) add_hold(*hold);
+    for (const Belief* hold : history_.holds) add_hold(*hold, false);
+    // An item from a list may be the lock itself, but it may also be a mere signal.
+    if (!history_.interference) {
+      for (const Belief* hold : history_.holds) add_hold(*hold, true);
+    }
     // A count stays wrong after the holders that were there have left.
     if (last_.permits > 1 && !history_.interference) look_before_holds();
     if (const std::optional<Interference>& found = history_.interference) {
@@ -118,7 +122,7 @@ class HoldsHistory {
       add_deciding(*before);
   }
 
-  void add_hold(const Belief& hold) {
+  void add_hold(const Belief& hold, bool with_taken_items) {
     Requests own = history_.data.lead_up_to(hold);
     const Event* const admission = history_.data.admission_of(hold);
     if (admission != nullptr && own.empty()) own = {admission};
@@ -127,6 +131,7 @@ class HoldsHistory {
     for (const Event* request : std::views::reverse(own)) {
       history_.from = std::min(history_.from, time_of(*request));
       for (const DataAccess& access : request->accesses) {
+        if (access.kind == DataAccess::Kind::take && !with_taken_items) continue;
         if (establishes(*request, access) && objects.insert(access.object).second)
           find_interference(hold, *request, access);
       }
@@ -169,7 +174,7 @@ class HoldsHistory {
     const std::span earlier(record_.beliefs.data(), history_.holds.front());
     for (const Belief& hold :
          earlier | std::views::reverse | std::views::take(most_earlier_holds)) {
-      if (hold.lock == last_.lock && !history_.interference) add_hold(hold);
+      if (hold.lock == last_.lock && !history_.interference) add_hold(hold, true);
     }
     if (!history_.interference) history_.from = from;
   }

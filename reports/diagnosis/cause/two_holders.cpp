@@ -103,6 +103,7 @@ bool explain_removal(const Investigation& run, const LockHistory& history, Cause
   const bool opens = own->action == Event::Action::open;
   if (request->client == own->client || access->kind != DataAccess::Kind::remove ||
       has_rows(request->protocol) || allows_several_holders(*hold) ||
+      std::ranges::count(own->accesses, DataAccess::Kind::take, &DataAccess::kind) > 0 ||
       !may_be_behind_holds(run, access->object) ||
       (!opens && may_have_ended(run, *own, access->object, time_of(*request))))
     return false;
