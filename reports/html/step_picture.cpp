@@ -180,10 +180,7 @@ std::string StepPicture::html(bool is_brief) const {
   std::vector<TemplateData> rows;
   for (std::size_t i = 0; i < drawn.size(); ++i) {
     TemplateData& data = rows.emplace_back(row(*drawn[i], is_brief));
-    const Duration wait = i + 1 < drawn.size() ? drawn[i + 1]->at - drawn[i]->at : 0s;
-    data.insert(data.end(), {{"number", i + 1},
-                             {"lanes", ribbons(states[i], states[i + 1])},
-                             {"wait", wait < 1s ? "" : format_rounded(wait)}});
+    data.insert(data.end(), {{"number", i + 1}, {"lanes", ribbons(states[i], states[i + 1])}});
   }
   std::vector<TemplateData> heads;
   for (const std::string& lane : lanes_)
