@@ -106,7 +106,8 @@ def shows_function(case: Json, result: Json) -> bool | None:
         return None
     places = bugs_in(result)[0].get("code", [])
     shown = [one["function"] for place in places for one in (place, *place["callers"])]
-    return any(function in shown for function in case["functions"])
+    # Go and JavaScript put a package or an object before the name.
+    return any(name.split(".")[-1] in case["functions"] for name in shown)
 
 
 def counts_of(scores: list[Score]) -> list[Count]:
