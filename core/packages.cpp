@@ -48,7 +48,7 @@ std::string package_of(const std::string& file) {
 }
 
 std::string path_in_package(const std::string& file) {
-  const std::string rest = path_below_packages(file);
+  std::string rest = path_below_packages(file);
   if (rest.empty()) return file;
   if (!is_in_go_module(file)) return rest;
   // The host and the owner come before the name, and the version after it.

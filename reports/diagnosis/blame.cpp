@@ -192,8 +192,8 @@ std::string Blame::cause(const Reason& reason) const {
   const std::vector<const FaultSpan*> named = faults_to_name(reason.decisive);
   const std::string alone = sentence_case(reason.clause) + ".";
   if (named.empty()) {
-    if (needs_no_fault() && alone.find("without any fault") != std::string::npos) return alone;
-    if (needs_no_fault()) return alone + " This happens without any fault.";
+    const bool says_so = alone.find("without any fault") != std::string::npos;
+    if (needs_no_fault()) return alone + (says_so ? "" : " This happens without any fault.");
     return run_without_faults() == nullptr
                ? alone
                : alone + " This does not happen without the injected faults.";

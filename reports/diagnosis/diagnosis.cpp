@@ -99,12 +99,11 @@ void add_story_steps(const Story& story, const Record& record, std::vector<Story
       return (step.source.of != Source::Of::none && one.source == step.source) ||
              (one.at == step.at && one.who == step.who && one.text == step.text);
     });
-    if (!story.reason.has_lock_history || story.reason.is_whole_story) {
-      steps.push_back(step);
-    } else if (own != steps.end()) {
+    const bool is_merged = story.reason.has_lock_history && !story.reason.is_whole_story;
+    if (is_merged && own != steps.end()) {
       if (own->mark.empty()) own->mark = step.mark;
       own->flag = step.flag;
-    } else if (step.source.of != Source::Of::service || !step.mark.empty() ||
+    } else if (!is_merged || step.source.of != Source::Of::service || !step.mark.empty() ||
                record.service[step.source.index].by < 0) {
       steps.push_back(step);
     }

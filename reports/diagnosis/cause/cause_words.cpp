@@ -209,8 +209,8 @@ struct FixRow {
   Mechanism only_for = Mechanism::none;
 };
 
-/// The first row that fits is used. These make the store enforce the rule, so they need no lock.
-const std::vector<FixRow>& fix_rows() {
+/// These make the store enforce the rule, so they need no lock.
+const std::vector<FixRow>& data_fixes() {
   using enum Anomaly;
   static const std::vector<FixRow> rows = {
       {{lost_update, check_then_act},
@@ -245,7 +245,6 @@ const std::vector<FixRow>& fix_rows() {
       {{read_skew},
        {Stores::sql},
        "Make both reads in one statement, or in one REPEATABLE READ transaction."},
-      {{deadlock}, {Stores::sql}, "Retry the whole transaction if it fails with a deadlock."},
       {{interrupted_job},
        {Stores::sql},
        "Make all writes of this request or job in one transaction, so that an interruption undoes "
@@ -274,6 +273,14 @@ const std::vector<FixRow>& fix_rows() {
       {{repeated_side_effect},
        {Stores::redis},
        "In one Lua script, add the job's ID to a set, and do the {effect} only if the ID is new."},
+  };
+  return rows;
+}
+
+const std::vector<FixRow>& lock_fixes() {
+  using enum Anomaly;
+  static const std::vector<FixRow> rows = {
+      {{deadlock}, {Stores::sql}, "Retry the whole transaction if it fails with a deadlock."},
       {{deadlock},
        {Stores::sql_row},
        "Take the locks in the same order everywhere, for example sorted by key."},
@@ -291,6 +298,19 @@ const std::vector<FixRow>& fix_rows() {
        "Set the lock and its expiry in one command, so that an abandoned lock expires."},
   };
   return rows;
+}
+
+/// The first row that fits; null if there is none.
+const FixRow* fix_row_for(const Cause& cause) {
+  for (const std::vector<FixRow>* rows : {&data_fixes(), &lock_fixes()}) {
+    for (const FixRow& row : *rows) {
+      if (std::ranges::count(row.anomalies, cause.anomaly) > 0 &&
+          std::ranges::count(row.stores, cause.stores) > 0 &&
+          (row.only_for == Mechanism::none || row.only_for == cause.mechanism))
+        return &row;
+    }
+  }
+  return nullptr;
 }
 
 std::string filled(std::string_view text, const Cause& cause) {
@@ -334,15 +354,11 @@ void put_into_words(const Cause& cause, Reason& reason) {
     const std::string second = reason.clause.empty() ? "" : ". " + sentence_case(reason.clause);
     reason.clause = fmt::format("{}: {}{}", what.title, filled(what.sentence, cause), second);
   }
-  const auto row = std::ranges::find_if(fix_rows(), [&](const FixRow& one) {
-    return std::ranges::count(one.anomalies, cause.anomaly) > 0 &&
-           std::ranges::count(one.stores, cause.stores) > 0 &&
-           (one.only_for == Mechanism::none || one.only_for == cause.mechanism);
-  });
+  const FixRow* const row = fix_row_for(cause);
   constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::taken_over,
                                        Mechanism::disconnected, Mechanism::forgotten};
   std::string_view fix = why.fix;
-  if (row != fix_rows().end() &&
+  if (row != nullptr &&
       (fix.empty() || row->only_for != Mechanism::none || cause.anomaly == Anomaly::starvation))
     fix = row->fix;
   if (std::ranges::count(lost_grants, cause.mechanism) > 0) fix = stale_holder_fix;

@@ -85,8 +85,8 @@ class WaitingHistory {
     return nullptr;
   }
 
-  void add_deciding(const Event* request, std::string mark = {}) {
-    if (request == nullptr || !history_.marks.try_emplace(request, std::move(mark)).second) return;
+  void add_deciding(const Event* request, std::string_view mark = {}) {
+    if (request == nullptr || !history_.marks.try_emplace(request, mark).second) return;
     history_.deciding.push_back(request);
     history_.from = std::min(history_.from, time_of(*request));
   }

@@ -256,7 +256,7 @@ bool has_other_tasks(const Belief& hold, const Record& record) {
 }
 
 std::string lane_of_hold(const LockHistory& history, const Belief& hold, const Record& record) {
-  const std::string client = client_name(record, hold.process);
+  std::string client = client_name(record, hold.process);
   char letter = 'a';
   bool shares_node = false;
   for (const Belief* other : history.holds) {
