@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "core/experiment.hpp"
 #include "reports/diagnosis/cause/lock_history.hpp"
@@ -111,38 +112,47 @@ bool is_beyond_code(const Reason& reason) {
   return std::ranges::count(limits, reason.assumption) > 0;
 }
 
-/// A simulated service calls it a release whenever a client ends a grant. That client may have
-/// overwritten the key, and the service cannot tell the tasks of one node apart.
-bool misreads_release(const Investigation& run, const LockHistory& history, const Reason& reason) {
-  const Record& record = run.record();
-  const bool is_own = reason.assumption == Assumption::own_commands_spare_it;
-  if ((!is_own && reason.assumption != Assumption::release_of_its_own) ||
-      reason.decisive.of != Source::Of::service)
-    return false;
-  const ServiceEvent& end = record.service[reason.decisive.index];
-  const auto only_overwrites = [&](const Event* request) {
-    return end.by >= 0 && request->client == client_name(record, end.by) &&
-           request->sent <= end.at && end.at <= request->replied && is_change(*request) &&
-           std::ranges::all_of(request->accesses, [](const DataAccess& access) {
-             return access.kind == DataAccess::Kind::overwrite;
-           });
-  };
-  return (is_own && has_other_tasks(*history.holds.front(), record)) ||
-         std::ranges::any_of(history.data.requests(), only_overwrites);
+/// Whether the request behind a change of a simulated service only replaced a value.
+bool is_by_overwrite(const ServiceEvent& change, const LockHistory& history, const Record& record) {
+  return change.by >= 0 && std::ranges::any_of(history.data.requests(), [&](const Event* request) {
+           const auto count_of = [&](DataAccess::Kind kind) {
+             return std::ranges::count(request->accesses, kind, &DataAccess::kind);
+           };
+           return request->client == client_name(record, change.by) && request->sent <= change.at &&
+                  change.at <= request->replied && count_of(DataAccess::Kind::overwrite) > 0 &&
+                  count_of(DataAccess::Kind::remove) == 0;
+         });
 }
 
-/// A client that overwrote the lock without reading it has not taken it for free or expired.
+/// A simulated service ends a grant whenever its key gets another value, even in a renewal, and
+/// calls that a release. It also cannot tell the tasks of one node apart.
+bool misreads_release(const Investigation& run, const LockHistory& history, const Reason& reason) {
+  const Record& record = run.record();
+  const Incident& incident = *run.failure.incident;
+  if (reason.assumption == Assumption::own_commands_spare_it &&
+      has_other_tasks(*incident.first, record))
+    return true;
+  if (incident.ended != nullptr && incident.ended->by == incident.first->process &&
+      history.interference && is_by_overwrite(*incident.ended, history, record))
+    return true;
+  return reason.assumption == Assumption::release_of_its_own &&
+         reason.decisive.of == Source::Of::service &&
+         is_by_overwrite(record.service[reason.decisive.index], history, record);
+}
+
+/// A client has raced for the lock only if its last look came before the holder's write.
 bool misreads_takeover(const LockHistory& history, const Reason& reason) {
   if (reason.assumption != Assumption::found_and_taken_at_once || !history.interference)
     return false;
   const auto& [hold, own, request, access] = *history.interference;
-  const auto is_its_check = [&](const Event* one) {
+  const Requests& all = history.data.requests();
+  const auto check = std::ranges::find_if(std::views::reverse(all), [&](const Event* one) {
     return one->client == request->client && one->sent <= request->sent &&
            std::ranges::any_of(one->accesses, [&](const DataAccess& read) {
              return !read.writes() && read.object == access->object;
            });
-  };
-  return request->script.empty() && std::ranges::none_of(history.data.requests(), is_its_check);
+  });
+  return check == all.rend() || (*check)->sent > own->replied;
 }
 
 /// Without a name, the cause states what the history shows, and has no fix.

@@ -170,6 +170,8 @@ Requests LockData::sent_before(const Belief& hold, WorldTime since) const {
   for (const Belief& other : record_.beliefs) {
     if (&other >= &hold || other.to <= hold.from || client_name(record_, other.process) != client)
       continue;
+    // One request may grant several locks, or several permits.
+    if (other.lock != hold.lock || (hold.permits > 1 && hold.from - other.from < 1ms)) continue;
     const Event* const theirs = admission_of(other);
     std::erase_if(own, [&](const Event* event) {
       return theirs != nullptr && event->sender == theirs->sender &&

@@ -119,6 +119,20 @@ say("releases")
   EXPECT_THAT(diagnosis.cause, Not(HasSubstr("released")));
 }
 
+TEST_F(HistoryOfALock, ARenewalWithANewValueIsNotTheEndOfALease) {
+  diagnose("belief-exclusion", R"(
+time.sleep(0 if me == "client-1" else 1.5)
+redis("SET", "job", me + "-first")
+say("holds")
+time.sleep(1)
+redis("SET", "job", me + "-second")
+time.sleep(1)
+say("releases")
+)");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("client-2 overwrote job with SET"));
+  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+}
+
 TEST_F(HistoryOfALock, ShowsWhatEachPeerHadReceivedBeforeItsHold) {
   scenario.clients = 3;
   scenario.lock_settings.put("service", std::string("none"));
