@@ -152,7 +152,7 @@ bool misreads_takeover(const LockHistory& history, const Reason& reason) {
              return !read.writes() && read.object == access->object;
            });
   });
-  return check == all.rend() || (*check)->sent > own->replied;
+  return check == all.rend() || time_of(**check) > time_of(*own);
 }
 
 /// Without a name, the cause states what the history shows, and has no fix.
