@@ -135,8 +135,7 @@ class CallReader {
       case SYS_removexattr:
       case SYS_lremovexattr: return use(own_name(), path(0));
       default:
-        note(own_name(), descriptor(),
-             thread_.number() == SYS_getdents64 ? FileAccess::read : FileAccess::overwrite);
+        note(own_name(), descriptor(), FileAccess::overwrite);
         return {fmt::format("{}({})", own_name(), name(descriptor())), ""};
     }
   }

@@ -127,6 +127,9 @@ const ObservedGrant* grant_during(const Belief& hold, const Record& record) {
 
 bool is_change(const Event& request) {
   if (request.result.is_error() || request.action == Event::Action::received) return false;
+  // The events count a listing as a write, so that it can be an attempt at a lock in that
+  // directory.
+  if (request.protocol == Protocol::file && request.name == "GETDENTS64") return false;
   if (request.protocol == Protocol::unknown || !request.is_observed || !request.is_understood)
     return true;
   const bool locks = std::ranges::any_of(request.locks, [](const LockOperation& lock) {

@@ -159,14 +159,19 @@ say("releases")
 TEST_F(HistoryOfALock, SLOW_NamesTheLibrarysFunctionAndItsCaller) {
   if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
   wants_lines = true;
-  diagnose("belief-exclusion", installed(R"(def reset(send):
-    send("DEL", "job")
-def lock(send):
-    send("SET", "job", "mine", "NX")
+  diagnose("belief-exclusion", installed(R"(def reset():
+    send(b"*2", b"$3", b"DEL", b"$3", b"job")
+def lock():
+    send(b"*3", b"$5", b"SETNX", b"$3", b"job", b"$4", b"mine")
+def send(*lines):
+    server.sendall(b"".join(line + b"\r\n" for line in lines))
+    server.recv(99)
+import socket
+server = socket.create_connection(("redis", 6379))
 )") + R"(
 time.sleep(int(me[-1]))
-mutex.reset(redis)
-mutex.lock(redis)
+mutex.reset()
+mutex.lock()
 say("holds")
 time.sleep(5)
 say("releases")
@@ -174,7 +179,8 @@ say("releases")
   const std::vector<reports::CodeExcerpt> code = reports::code_excerpts(diagnosis);
   ASSERT_THAT(code, Not(IsEmpty()));
   EXPECT_EQ(reports::place_of(code[0].line), "mutex.py:2, in reset");
-  EXPECT_EQ(code[0].callers.back().text, "mutex.reset(redis)");
+  ASSERT_THAT(code[0].callers, Not(IsEmpty()));
+  EXPECT_EQ(code[0].callers.back().text, "mutex.reset()");
 }
 
 TEST_F(HistoryOfALock, SLOW_AClientThatWaitsSilentlyShowsItsStack) {
