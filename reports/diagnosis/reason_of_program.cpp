@@ -7,6 +7,7 @@
 
 #include "core/experiment.hpp"
 #include "reports/diagnosis/cause/lock_history.hpp"
+#include "reports/diagnosis/property_words.hpp"
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/reason_of_leak.hpp"
 #include "reports/diagnosis/severity.hpp"
@@ -125,19 +126,23 @@ bool is_by_overwrite(const ServiceEvent& change, const LockHistory& history, con
 }
 
 /// A simulated service ends a grant whenever its key gets another value, even in a renewal, and
-/// calls that a release. It also cannot tell the tasks of one node apart.
+/// calls that a release.
 bool misreads_release(const Investigation& run, const LockHistory& history, const Reason& reason) {
   const Record& record = run.record();
   const Incident& incident = *run.failure.incident;
-  if (reason.assumption == Assumption::own_commands_spare_it &&
-      has_other_tasks(*incident.first, record))
-    return true;
   if (incident.ended != nullptr && incident.ended->by == incident.first->process &&
       history.interference && is_by_overwrite(*incident.ended, history, record))
     return true;
   return reason.assumption == Assumption::release_of_its_own &&
          reason.decisive.of == Source::Of::service &&
          is_by_overwrite(record.service[reason.decisive.index], history, record);
+}
+
+/// To a simulated service, the tasks of one node are a single client that contradicts itself.
+bool confuses_tasks(const LockHistory& history, const Record& record, const Reason& reason) {
+  return (reason.assumption == Assumption::own_commands_spare_it ||
+          (reason.assumption == Assumption::found_and_taken_at_once && !history.interference)) &&
+         has_other_tasks(*history.holds.front(), record);
 }
 
 /// A client has raced for the lock only if its last look came before the holder's write.
@@ -147,7 +152,7 @@ bool misreads_takeover(const LockHistory& history, const Reason& reason) {
   const auto& [hold, own, request, access] = *history.interference;
   const Requests& all = history.data.requests();
   const auto check = std::ranges::find_if(std::views::reverse(all), [&](const Event* one) {
-    return one->client == request->client && one->sent <= request->sent &&
+    return one->client == request->client && one->sent <= request->sent && !is_change(*one) &&
            std::ranges::any_of(one->accesses, [&](const DataAccess& read) {
              return !read.writes() && read.object == access->object;
            });
@@ -184,7 +189,8 @@ Reason overlap_of_programs(const Investigation& run, Reason reason) {
   const Cause cause = cause_of_two_holders(run, history, reason);
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
-  } else if (misreads_release(run, history, reason) || misreads_takeover(history, reason)) {
+  } else if (misreads_release(run, history, reason) || misreads_takeover(history, reason) ||
+             confuses_tasks(history, record, reason)) {
     reason = {.clause = fmt::format("{} acquired the lock while {} still held it",
                                     lane_of_hold(history, *history.holds.back(), record),
                                     lane_of_hold(history, *history.holds.front(), record))};
@@ -303,9 +309,12 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
   if (!is_about_holds(failure.property)) return reason;
   const std::optional<LockHistory> history = history_of_holds(run);
   if (!history) return reason;
-  // Two threads of one process may also get the lock because its data was damaged.
-  if (failure.property == "belief-exclusion" && !history->observation.empty())
+  if (confuses_tasks(*history, record, reason)) {
+    reason = unknown_reason(violation_text(failure.property, Tense::past));
+  } else if (failure.property == "belief-exclusion" && !history->observation.empty()) {
+    // Two threads of one process may also get the lock because its data was damaged.
     state_observation(*history, record, reason);
+  }
   add_history(run, *history, {}, true, reason);
   return reason;
 }
