@@ -169,9 +169,34 @@ bool overlaps_within_lease(const Record& record, const Verdict& violation, const
 }
 
 bool awaits_expiry(const Record& record) {
-  if (!record.events || record.events->grants.empty()) return false;
-  const ObservedGrant& last = record.events->grants.back();
-  return last.end == BeliefEnd::crashed && last.from + last.hold.lease > record.ended_at;
+  if (!record.events) return false;
+  const auto& grants = record.events->grants;
+  if (!grants.empty() && grants.back().end == BeliefEnd::crashed &&
+      grants.back().from + grants.back().hold.lease > record.ended_at)
+    return true;
+  // A grant also stays until it expires if a fault took away its reply or its release.
+  std::map<std::string_view, std::string_view> owners;  // of the grants that outlast the run
+  bool is_refused = false;
+  for (const Event& event : record.events->events) {
+    for (const LockOperation& one : event.locks) {
+      const auto owner = owners.find(one.lock);
+      const bool is_open = owner != owners.end();
+      if (one.kind == LockOperation::Kind::acquire && !one.succeeded && event.result.is_ok()) {
+        is_refused = is_open;
+      } else if (one.kind == LockOperation::Kind::acquire && !event.result.is_error()) {
+        if (event.sent <= record.healed_at && event.sent + one.lease > record.ended_at) {
+          owners[one.lock] = event.client;
+        } else if (one.succeeded) {
+          owners.erase(one.lock);
+        }
+      } else if (is_open && one.succeeded && owner->second == event.client &&
+                 (one.kind == LockOperation::Kind::release ||
+                  one.kind == LockOperation::Kind::remove)) {
+        owners.erase(owner);
+      }
+    }
+  }
+  return is_refused;
 }
 
 bool lost_grant_to_clock_jump(const Record& record, const Verdict& violation) {
