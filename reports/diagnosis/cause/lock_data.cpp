@@ -110,7 +110,7 @@ class DataFilter {
   LockUses uses_;
   Names locks_;
   Names data_;     // without IDs
-  Names objects_;  // of the given holds, which tell their lock from its siblings
+  Names objects_;  // with IDs, which distinguish this lock from others of its kind
   bool has_other_locks_ = false;
 };
 
