@@ -108,7 +108,7 @@ run_tests() {
   return "$status"
 }
 
-# Debian has no package of py-spy, which finds the source lines of the example application.
+# Debian has no package of py-spy, which finds the source lines of Python programs.
 need_py_spy() {
   local target=$root/build/py-spy
   command -v py-spy >/dev/null && return
@@ -117,7 +117,7 @@ need_py_spy() {
   say "Installing py-spy with pip (log: build/py-spy.log)"
   mkdir -p "$root/build"
   /usr/bin/python3 -m pip install --target "$target" py-spy==0.4.1 >"$root/build/py-spy.log" 2>&1 ||
-    say "dev: py-spy cannot be installed, so its test is skipped"
+    say "dev: py-spy cannot be installed, so reports show no source lines of Python"
 }
 
 test_labels() {
@@ -182,6 +182,7 @@ prepare_script() {
 
 do_accuracy() {
   prepare_script accuracy "$@"
+  [[ " $* " =~ \ (-h|--help)\  ]] || need_py_spy
   exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/quick/lockstep" \
     --save "$root/build/accuracy" "$@"
 }

@@ -121,6 +121,8 @@ graphviz             | browser | draws the graphs that are exported
 libxml2-utils        | browser | reads JUnit's XML
 python3              | accuracy | scores the cases
 python3-jsonschema   | accuracy | checks their files
+python3-pip          | accuracy | installs py-spy, which finds the faulty functions in Python
+elfutils             | accuracy | finds those of native programs
 postgresql           | accuracy | a database of the cases
 mariadb-server       | accuracy | another one
 redis-server         | accuracy | their Redis
