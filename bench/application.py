@@ -56,7 +56,7 @@ def cpu_seconds() -> float:
 
 
 def report(name: str, wall: float, cpu: float, requests: str) -> None:
-    print(f"{name:<15} {wall:5.1f} s wall  {cpu:5.1f} s CPU  {requests}", flush=True)
+    print(f"| {name} | {wall:.1f} s | {cpu:.1f} s | {requests} |", flush=True)
 
 
 def simulate(lockstep: Path, module: str, path: str) -> float:
@@ -162,9 +162,10 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as work:
         os.chmod(work, 0o755)
         os.chdir(shutil.copytree(directory, f"{work}/app"))
+        print("| Run | Wall time | CPU time | Note |\n|---|--:|--:|---|")
         simulated = simulate(lockstep, module, path)
         real = run_really(module, path)
-    print(f"Lockstep is {real / simulated:.1f} times as fast as real time.")
+    print(f"\nLockstep is {real / simulated:.1f} times as fast as real time.")
 
 
 if __name__ == "__main__":

@@ -122,9 +122,10 @@ double cost_of(const Row& row, const std::vector<std::vector<LockInterval>>& his
 
 void growth() {
   const std::vector<std::uint64_t> sizes = {10'000, 100'000, 1'000'000, 10'000'000};
-  fmt::print("monitors, valid histories of 100 clients: ns per operation\n{:<16}", "operations");
-  for (const std::uint64_t n : sizes) fmt::print("{:>10}", n);
-  fmt::print("   1e7 / 1e4\n");
+  fmt::print(
+      "Nanoseconds per operation, for valid histories of 100 clients:\n\n"
+      "| Model | 10,000 operations | 100,000 | 1,000,000 | 10,000,000 | Last to first |\n"
+      "|---|--:|--:|--:|--:|--:|\n");
   std::vector<std::vector<double>> costs(std::size(rows));
   for (const std::uint64_t n : sizes) {
     std::vector<std::vector<LockInterval>> histories;
@@ -142,14 +143,17 @@ void growth() {
     }
   }
   for (std::size_t i = 0; i < std::size(rows); ++i) {
-    fmt::print("{:<16}", rows[i].name);
-    for (const double cost : costs[i]) fmt::print("{:>10.1f}", cost);
-    fmt::print("{:>12.2f}\n", costs[i].back() / costs[i].front());
+    fmt::print("| {} |", rows[i].name);
+    for (const double cost : costs[i]) fmt::print(" {:.1f} |", cost);
+    fmt::print(" {:.2f} |\n", costs[i].back() / costs[i].front());
   }
 }
 
 void a_million() {
-  fmt::print("\na mutex of 1,000,000 operations by 100 clients\n");
+  fmt::print(
+      "\nA history of 1,000,000 operations by 100 clients:\n\n"
+      "| Model | Indeterminate operations | Result | Time | Memory besides the history |\n"
+      "|---|--:|---|--:|--:|\n");
   for (const std::uint64_t lost : {0, 10'000}) {
     for (const bool overlap : {false, true}) {
       const History history =
@@ -160,9 +164,8 @@ void a_million() {
           status = check(*find_model(name), history, {.witness = false}).value().status;
         };
         const double took = seconds(3, judge);
-        fmt::print(
-            "  {:<14}{:>6} indeterminate: {:<9}{:.3f} s, {:.0f} MB in addition to the history\n",
-            name, lost, name_of(status), took, megabytes(judge));
+        fmt::print("| {} | {} | {} | {:.2f} s | {:.0f} MB |\n", name, lost, name_of(status), took,
+                   megabytes(judge));
       }
     }
   }
@@ -176,12 +179,16 @@ void reading() {
   const double jsonl = seconds(2, [&] { read = read_history_jsonl(lines).value().history.size(); });
   const double proto =
       seconds(2, [&] { read = read_history_proto(records).value().history.size(); });
-  fmt::print("\nreading its {} events: JSON Lines {:.2f} s ({} MB), proto {:.2f} s ({} MB)\n", read,
-             jsonl, lines.size() >> 20, proto, records.size() >> 20);
+  fmt::print(
+      "\nReading its {} events takes {:.2f} s as JSON Lines ({} MB), and {:.2f} s as Protocol "
+      "Buffers ({} MB).\n",
+      read, jsonl, lines.size() >> 20, proto, records.size() >> 20);
 }
 
 void small_and_hard() {
-  fmt::print("\n1,000 operations by 20 clients, with one invalid acquisition, as owner-mutex\n");
+  fmt::print(
+      "\nTwenty histories of 1,000 operations by 20 clients, each with one invalid acquisition:\n\n"
+      "| Indeterminate operations | Longest check | Violations found |\n|--:|--:|--:|\n");
   for (const std::uint64_t lost : {30, 60, 100, 200}) {
     double worst = 0;
     int violated = 0;
@@ -194,8 +201,7 @@ void small_and_hard() {
                        }));
       violated += status == Status::violated ? 1 : 0;
     }
-    fmt::print("  {:>4} indeterminate: at most {:.2f} ms (20 histories, {} violated)\n", lost,
-               1e3 * worst, violated);
+    fmt::print("| {} | {:.2f} ms | {} |\n", lost, 1e3 * worst, violated);
   }
 }
 
@@ -240,8 +246,6 @@ int main(int argc, char** argv) {
   }
   growth();
   small_and_hard();
-  fmt::print("\nmutexes of 20 clients, as owner-mutex, from history to result\n");
-  beside_others(100'000);
   a_million();
   reading();
 }

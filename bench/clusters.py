@@ -29,7 +29,7 @@ def sweep(lockstep: Path, worker: str, service: str, runs: int) -> tuple[float, 
 
 def main() -> None:
     lockstep = Path(sys.argv[1] if len(sys.argv) > 1 else ROOT / "build/release").resolve()
-    print("cluster         nodes  CPU per run  ratio  events per run")
+    print("| Cluster | Nodes | CPU time per run | Ratio | Events per run |\n|---|--:|--:|--:|--:|")
     for name, worker in CLUSTERS.items():
         smallest = 0.0
         for size in SIZES:
@@ -39,7 +39,7 @@ def main() -> None:
             cost = (total - first) / MORE_RUNS
             smallest = smallest or cost
             events = summary["events"] // summary["runs"]
-            print(f"{name:<15} {size:5} {cost:10.1f} s {cost / smallest:6.1f} {events:15,}")
+            print(f"| {name} | {size} | {cost:.1f} s | {cost / smallest:.1f} | {events:,} |")
 
 
 if __name__ == "__main__":

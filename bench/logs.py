@@ -48,12 +48,12 @@ def main() -> None:
             write_log(Path(file), host, lines)
         cases = {"one file": files[:1], "three files": files, "three, --json": [*files, "--json"]}
         runs = [{name: check(lockstep, cases[name]) for name in cases} for _ in range(REPEATS)]
-    print("input           CPU time  per line  memory")
+    print("| Input | CPU time | Time per line, as a ratio | Memory |\n|---|--:|--:|--:|")
     single = statistics.median(run["one file"][0] for run in runs)
     for name, arguments in cases.items():
         seconds = statistics.median(run[name][0] for run in runs)
         ratio = seconds / min(len(arguments), HOSTS) / single
-        print(f"{name:<15} {seconds:6.2f} s {ratio:8.2f}x {runs[0][name][1]:4} MB")
+        print(f"| {name} | {seconds:.2f} s | {ratio:.2f} | {runs[0][name][1]} MB |")
 
 
 if __name__ == "__main__":

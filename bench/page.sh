@@ -6,24 +6,19 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=$(realpath "$1")
 
-# section TITLE COMMAND...
+# section TITLE SENTENCE COMMAND...: the command prints Markdown.
 section() {
   echo "$1" >&2
-  printf '\n## %s\n\n```text\n' "$1"
-  "${@:2}"
-  echo '```'
+  printf '\n## %s\n\n%s\n\n' "$1" "$2"
+  "${@:3}"
 }
 
 default_sweep() {
-  local TIMEFORMAT='%R s of wall time, %U s in user mode and %S s in the kernel'
+  local TIMEFORMAT='| %2R s | %2U s | %2S s |'
+  printf '| Wall time | User time | System time |\n|--:|--:|--:|\n'
   for _ in 1 2 3; do
     { time "$build/lockstep" sweep redlock >/dev/null 2>&1; } 2>&1
   done
-}
-
-simulator() {
-  "$build/lockstep_bench" --benchmark_filter='^(ping_pong|bare_loop|minimal|redlock_run|simgrid)' \
-    2>/dev/null | sed 's/ *$//'
 }
 
 cat <<END
@@ -36,11 +31,13 @@ These figures are from one run on one machine. [Benchmarks](README.md) has the m
 - Processor: $(sed -n 's/^model name\t*: //p' /proc/cpuinfo | head -n 1), $(nproc) cores
 - Build: $("$build/lockstep" version | head -n 1)
 END
-section 'A default sweep' default_sweep
-section Simulator simulator
-section Plugins "$here/plugins.sh" "$build" 1000 2
-section 'Real programs' "$here/workers.sh" "$build" 2
-section Applications "$here/application.py" "$build"
-section Clusters "$here/clusters.py" "$build"
-section Logs "$here/logs.py" "$build"
-section 'The checker' "$build/lockstep_checker_bench"
+section 'A default sweep' 'Each row is 1,000 runs of Redlock on all cores.' default_sweep
+section Simulator 'Pairs of nodes exchange messages on one core.' "$here/simulator.py" "$build"
+section Plugins 'The same lock runs as a built-in lock and as a plugin.' \
+  "$here/plugins.sh" "$build" 1000 2
+section 'Real programs' "These are the CPU times of one run of the tutorial's Python worker." \
+  "$here/workers.sh" "$build" 2
+section Applications 'The example shop runs for 60 s.' "$here/application.py" "$build"
+section Clusters 'Each run simulates 10 s.' "$here/clusters.py" "$build"
+section Logs 'Each file has a million lines.' "$here/logs.py" "$build"
+section 'The checker' 'The times are CPU times on one core.' "$build/lockstep_checker_bench"

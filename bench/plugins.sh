@@ -19,19 +19,20 @@ TIMEFORMAT='%R %U %S'
 sweep() {
   local name=$1
   shift
-  { time "$build/lockstep" sweep "$@" --runs "$runs" --faults gc-pause --no-shrink --json -q \
+  { time "$build/lockstep" sweep "$@" --runs "$runs" --faults pause --no-shrink --json -q \
     >"$work/json" || [[ $? == 1 ]]; } 2>"$work/time"
   grep '"digest"' "$work/json" >"$work/digest-$name"
   tail -n 1 "$work/time" | awk -v runs="$runs" '{ print runs / $1, runs / ($2 + $3) }' >>"$work/$name"
 }
 
-printf '%-8s %10s %10s %7s %16s %10s %7s\n' workers built-in plug-in ratio 'by processor' plug-in ratio
+echo '| Workers | Built-in, runs per second | Plugin | Ratio | Built-in, runs per CPU second | Plugin | Ratio |'
+echo '|--:|--:|--:|--:|--:|--:|--:|'
 for workers in 1 2; do
   for ((round = 0; round < rounds; ++round)); do
     sweep built_in redis-setpx -j "$workers"
     sweep plug_in --plugin "$build/plugins/libstateful.so" redis-twin -j "$workers"
     cmp "$work/digest-built_in" "$work/digest-plug_in"
     paste "$work/built_in" "$work/plug_in" | tail -n 1 | awk -v workers="$workers" '
-      { printf "%-8d %10.0f %10.0f %7.2f %16.0f %10.0f %7.2f\n", workers, $1, $3, $3 / $1, $2, $4, $4 / $2 }'
+      { printf "| %d | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |\n", workers, $1, $3, $3 / $1, $2, $4, $4 / $2 }'
   done
 done

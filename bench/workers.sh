@@ -31,7 +31,7 @@ marginal_cost() {
 
 # A violation (exit code 1) is fine. An inconclusive sweep fails, because it did not do all runs.
 sweep() {
-  "$lockstep" sweep "$1" --clients 3 --faults gc-pause --workers 1 --no-shrink -q --runs "$2" ||
+  "$lockstep" sweep "$1" --clients 3 --faults pause --workers 1 --no-shrink -q --runs "$2" ||
     [[ $? == 1 ]]
 }
 
@@ -44,12 +44,13 @@ make_syscalls() {
 # The guide's worker without its two requests to the resource.
 grep -v urlopen "$here/../examples/workers/worker.py" | grep -v urllib >lock_only.py
 
-printf '%12s %10s %16s %6s %14s\n' "the guide's" 'lock only' 'without Lockstep' ratio interception
+echo '| Whole worker | Only its lock | The same without Lockstep | Ratio | One intercepted call |'
+echo '|--:|--:|--:|--:|--:|'
 for ((round = 0; round < rounds; ++round)); do
   whole=$(marginal_cost 2 12 sweep "$here/../examples/workers/worker.py")
   lock_only=$(marginal_cost 2 12 sweep ./lock_only.py)
   alone=$(marginal_cost 2 12 python3 "$here/workers_alone.py" redis.sock)
   call=$(marginal_cost 0 100000 make_syscalls)
-  awk "BEGIN { printf \"%10.2f s %8.2f s %14.2f s %6.1f %11.1f us\n\",
+  awk "BEGIN { printf \"| %.2f s | %.2f s | %.2f s | %.1f | %.1f µs |\n\",
     $whole, $lock_only, $alone, $lock_only / $alone, $call * 1e6 }"
 done
