@@ -149,13 +149,19 @@ target_link_libraries(lockstep_cli PRIVATE lockstep_public)
 add_dependencies(lockstep_cli lockstep_version)
 
 # `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.
-set(patterns core sim backends workloads checker nemesis harness programs)
+set(patterns core sim backends workloads checker nemesis harness programs formats/protocols)
 list(TRANSFORM patterns APPEND /*.[ch]pp)
 file(GLOB_RECURSE deciding_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${patterns})
 list(FILTER deciding_sources EXCLUDE REGEX "^harness/campaign/")
 lockstep_fingerprint(sources_digest.hpp.in ${LOCKSTEP_GENERATED}/sources_digest.hpp
   ${deciding_sources})
-target_sources(lockstep_cli PRIVATE ${LOCKSTEP_GENERATED}/sources_digest.hpp)
+# `lockstep libraries --resume` keeps a row only if these sources are unchanged too.
+file(GLOB_RECURSE testing_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
+  cli/assess/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
+lockstep_fingerprint(testing_digest.hpp.in ${LOCKSTEP_GENERATED}/testing_digest.hpp
+  ${testing_sources})
+target_sources(lockstep_cli PRIVATE
+  ${LOCKSTEP_GENERATED}/sources_digest.hpp ${LOCKSTEP_GENERATED}/testing_digest.hpp)
 
 lockstep_library(sdk/testing DEPENDS lockstep::harness lockstep::formats lockstep::reports)
 add_executable(lockstep cli/main.cpp)

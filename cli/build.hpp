@@ -14,6 +14,9 @@ inline std::string build_version() {
 /// it is equal give equal Outcomes.
 std::string build_identity();
 
+/// Also covers the sources that plan the test of a library and rate its results.
+std::string testing_identity();
+
 /// "gcc 12.2.0, optimized".
 inline std::string build_compiler() {
 #if defined(__clang__)

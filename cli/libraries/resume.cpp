@@ -53,7 +53,7 @@ std::string inputs_of(const deployment::Library& library, const reports::Library
   const std::string worker = extension == ".java" ? "Worker.java" : "worker" + extension;
   Digest digest;
   digest.fold(
-      fmt::format("{} {} {} {}", build_identity(), row.version, request.seed, request.runs));
+      fmt::format("{} {} {} {}", testing_identity(), row.version, request.seed, request.runs));
   digest.fold(read_file(program).value_or(""));
   digest.fold(read_file(program.parent_path() / worker).value_or(""));
   for (const reports::LibraryCell& cell : row.cells) digest.fold(cell.fault);

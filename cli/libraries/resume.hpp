@@ -11,8 +11,8 @@
 
 namespace lockstep {
 
-/// A digest of what decides the row's results: Lockstep's build, the test program and its worker
-/// file, the library's version, the faults and the seeds.
+/// A digest of what decides the row's results: Lockstep's deciding sources, the test program and
+/// its worker file, the library's version, the faults and the seeds.
 std::string inputs_of(const deployment::Library& library, const reports::LibraryRow& row,
                       const LibrariesRequest& request);
 

@@ -35,6 +35,22 @@ std::string strengths_of(const LibraryRow& row) {
   return strengths.empty() ? "the test found risks, but no bug" : "it " + listed(strengths);
 }
 
+/// Another row may test another way to use the same release.
+std::string caveat_of(const std::vector<const LibraryRow*>& chosen, const LibraryTable& table) {
+  std::vector<std::string> titles;
+  for (const LibraryRow& other : table.rows) {
+    const auto is_same_release = [&](const LibraryRow* row) {
+      return !row->source.empty() && row->source == other.source && row->version == other.version &&
+             row->service == other.service;
+    };
+    if (status_of(other) == TestStatus::bug && std::ranges::any_of(chosen, is_same_release))
+      titles.push_back(other.title);
+  }
+  if (titles.empty()) return "";
+  return fmt::format("; but avoid {}, which {} a bug", listed(titles),
+                     titles.size() == 1 ? "has" : "have");
+}
+
 }  // namespace
 
 std::vector<const LibraryRow*> ranked_rows(const LibraryTable& table) {
@@ -59,7 +75,8 @@ std::vector<Recommendation> recommendations_of(const LibraryTable& table) {
       return status_of(*row) == TestStatus::bug || rank_of(*row) != rank_of(best);
     });
     recommendations.push_back({group.first, group.second, rows,
-                               rows.empty() ? "each tested lock has a bug" : strengths_of(best)});
+                               rows.empty() ? "each tested lock has a bug"
+                                            : strengths_of(best) + caveat_of(rows, table)});
   }
   return recommendations;
 }

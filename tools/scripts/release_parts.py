@@ -60,6 +60,11 @@ TESTS = [*PRODUCT, "tests/*", *scripts("test_summary.py"),
 PAGES = ["bench/costs.md", "docs/lessons/*.md", "docs/other-tools.md", "docs/reference/*",
          "docs/simulated-redis.md", "docs/verdicts.md"]
 LIBRARIES = ["docs/bug-reports/*", "docs/libraries.md", *scripts("libraries.sh")]
+# What decides the table in docs/libraries.md. CMakeLists.txt hashes the same sources for --resume.
+LIBRARY_RESULTS = [*directories("backends checker core harness nemesis programs sim workloads"),
+                   *directories("cli/assess cli/libraries data/libraries data/services"),
+                   "formats/protocols/*", "reports/assess/library_*", "!harness/campaign/*",
+                   *NO_READMES]
 PACKAGES = [*PRODUCT, *PLAYGROUND, *directories("tests/packages tools/container tools/packaging"),
             "LICENSE", *scripts("package.sh"), *NO_READMES]
 CPP = ["*.[ch]", "*.[ch]pp", "*.proto", "*.cmake", "*CMakeLists.txt", *BUILD,
@@ -129,7 +134,8 @@ PARTS = [
 SEARCHES = [
     Part("accuracy", ["./dev accuracy", test("real", REAL, f"-R '^({ACCURACY_TESTS})[.]'")],
          [*PRODUCT, *SCORER]),
-    Part("stacks", ["./dev stacks --check"], [*PRODUCT, "tests/stacks/*", *scripts("stacks.py")]),
+    Part("stacks", ["./dev stacks"], [*PRODUCT, "tests/stacks/*", *scripts("stacks.py")]),
+    Part("libraries", ["./dev libraries --table"], LIBRARY_RESULTS, is_nightly=False),
     Part("fuzz", ["./dev fuzz", "./dev agree"],
          [*PRODUCT, *directories("tests/checker tests/fuzz"), *scripts("thorough.sh")]),
     Part("arm64-machine", ["./dev arm64 --machine", "./dev package --no-image"],

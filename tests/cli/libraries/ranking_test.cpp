@@ -67,6 +67,18 @@ TEST(LibraryRanking, AConfirmedBugCountsEvenIfTheTestMissesIt) {
   EXPECT_THAT(page, HasSubstr("that this test does not show"));
 }
 
+TEST(LibraryRanking, ARecommendationNamesABugInAnotherUseOfTheSameRelease) {
+  LibraryRow chosen = row_with_risk("a");
+  LibraryRow other_use = row_with_risk("a (with)");
+  LibraryRow other_library = row_with_risk("b");
+  chosen.source = other_use.source = "https://example.org/a";
+  other_library.source = "https://example.org/b";
+  other_use.confirmed_in = other_library.confirmed_in = "docs/bug-reports/arq.md";
+  const LibraryTable table = table_of({chosen, other_use, other_library});
+  EXPECT_THAT(recommendations_of(table).front().reason,
+              testing::EndsWith("; but avoid a (with), which has a bug"));
+}
+
 TEST(LibraryRanking, ARiskIsListedWithItsMargin) {
   EXPECT_THAT(libraries_markdown(table_of({row_with_risk("a")})),
               HasSubstr("| RISK | not automatic | no | late |  | handle pause over 7.9 s |"));
