@@ -64,11 +64,12 @@ known_preset() {
     die "unknown preset \"$1\". Choose from: quick release debug asan tsan clang clang-asan clang-tsan fuzz" 64
 }
 
-# The CPU minutes are those of the table in bench/README.md. The longest unit takes about a minute.
+# The CPU minutes are those of the two machines in bench/README.md. The longest unit takes about a
+# minute on the faster one.
 announce_first_build() {
-  local cpu_minutes=16
-  [[ $1 != quick ]] || cpu_minutes=9
-  say "Building Lockstep. The first build takes about $((cpu_minutes / jobs + 1)) min on $jobs cores."
+  local fast=17 slow=35
+  [[ $1 != quick ]] || fast=9 slow=18
+  say "Building Lockstep. The first build takes $((fast / jobs + 1)) to $((slow / jobs + 2)) min on $jobs cores."
 }
 
 # Builds only the program. A tree that was configured with tests keeps that setting.

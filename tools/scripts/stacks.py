@@ -18,7 +18,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/supported.md"
 INSTALLED = Path(os.environ.get("LOCKSTEP_STACKS", ROOT / "build/stacks"))
-HEADING = ("| Software | Version | Wrong program | Right program | Faults | Digests |\n"
+HEADING = ("| Software | Version | Wrong program | Right program | Faults | Repeats exactly |\n"
            "|---|---|---|---|---|---|\n")
 
 
@@ -80,7 +80,7 @@ def measure(stack: Stack, directory: str, options: argparse.Namespace) -> tuple[
     digests = len({run.get("digest") for run in runs})
     cells = [stack.title, (re.findall(r"\d+\.[.\d]+", version) or re.findall(r"\d+", version))[0],
              wrong.upper(), right.upper(), options.faults or "all",
-             f"{digests} in {len(runs)} processes" if has_runs else "a run failed"]
+             "a run failed" if not has_runs else "yes" if digests == 1 else "no"]
     is_right = right == "pass" or (right == "risk" and stack.has_lease)
     return cells, wrong == "bug" and is_right and has_runs and digests == 1
 
