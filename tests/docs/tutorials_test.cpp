@@ -24,9 +24,12 @@ bool is_run(const std::string& command) {
 /// The commands in the manual's code blocks, each followed by a space.
 std::vector<std::string> commands_that_run() {
   std::vector<std::string> commands;
+  std::vector<fs::path> pages{LOCKSTEP_SOURCE_DIR "/README.md"};
   for (const auto& file : fs::recursive_directory_iterator(LOCKSTEP_SOURCE_DIR "/docs")) {
-    if (file.path().extension() != ".md") continue;
-    for (const Step& step : steps_of(blocks_of(read_file(file.path())))) {
+    if (file.path().extension() == ".md") pages.push_back(file.path());
+  }
+  for (const fs::path& page : pages) {
+    for (const Step& step : steps_of(blocks_of(read_file(page)))) {
       if (is_run(step.command)) commands.push_back(step.command + " ");
     }
   }

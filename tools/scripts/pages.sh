@@ -41,7 +41,7 @@ do_docs() {
   say "Wrote build/site. To view it, run: python3 -m http.server -b 127.0.0.1 -d build/site"
 }
 
-# The README's picture is a screenshot of the diagram in the example shop's report.
+# The tutorial's picture is a screenshot of the diagram in the example shop's report.
 do_picture() {
   local shop=$root/build/picture/shop lockstep=$root/build/release/lockstep
   need tests
