@@ -207,6 +207,7 @@ struct ReplayRequest {
   std::vector<std::string> commands{};
   bool wait = false;
   OutputFolder output{};
+  std::vector<std::string> exports{};
 };
 struct CheckRequest {
   std::vector<std::string> files;  // and folders

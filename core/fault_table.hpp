@@ -170,6 +170,18 @@ constexpr std::string_view name_of(FaultId id) {
   return fault_type(id).name;
 }
 
+/// The name for a fault of this kind in a scenario. A kind that has no other name keeps its own.
+constexpr std::string_view name_of_kind(std::string_view kind, bool hits_client) {
+  if (kind == "gc-pause" || kind == "process-pause")
+    return name_of(hits_client ? FaultId::pause : FaultId::server_pause);
+  if (kind == "crash" || kind == "power-loss")
+    return name_of(hits_client ? FaultId::client_crash : FaultId::server_restart);
+  if (kind == "clock-jump")
+    return name_of(hits_client ? FaultId::client_clock_jump : FaultId::server_clock_jump);
+  if (kind == "delay") return name_of(FaultId::message_delay);
+  return kind == "loss" ? name_of(FaultId::packet_loss) : kind;
+}
+
 /// Returns null if no fault has this name. Aliases do not count.
 constexpr const FaultType* find_fault_type(std::string_view name) {
   const auto row = std::ranges::find(fault_table, name, &FaultType::name);

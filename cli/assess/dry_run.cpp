@@ -221,8 +221,8 @@ TextLines invariant_lines(const ApplicationLog& application) {
   TextLines lines;
   for (const InvariantResult& one : application.invariants) {
     const char* const status = one.status == Status::holds      ? "holds"
-                               : one.status == Status::violated ? "FAILS"
-                                                                : "is UNKNOWN";
+                               : one.status == Status::violated ? "fails"
+                                                                : "is unknown";
     lines.push_back(
         fmt::format("\"{}\" {}{}{}", one.name, status, one.values.empty() ? "" : ": ", one.values));
   }
@@ -382,8 +382,9 @@ Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
       return one.lines.empty() && (one.key == "servers" || one.key == "recording" ||
                                    one.key == "warnings" || one.key == "not_used");
     });
-    const char* const label = violation != nullptr ? "FAIL" : problem.empty() ? "READY" : "UNKNOWN";
-    context.terminal.out << fmt::format("{}  {}\n", label, reports::printable(summary));
+    // Only the whole test can say BUG, RISK or PASS.
+    const char* const label = status == "unknown" ? "UNKNOWN  " : "Dry run: ";
+    context.terminal.out << fmt::format("{}{}\n", label, reports::printable(summary));
     if (!context.terminal.quiet) {
       context.terminal.out << fmt::format("\n{}\n{}\n", dry_text(sections, job.request.verbose),
                                           status == "unknown"

@@ -9,6 +9,7 @@
 #include "backends/limits.hpp"
 #include "checker/model.hpp"
 #include "checker/property.hpp"
+#include "cli/grammar/command.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "core/fault_table.hpp"
 #include "core/finding.hpp"
@@ -107,7 +108,7 @@ std::vector<Entry> scenario_entries() {
   return entries;
 }
 
-std::vector<Entry> fault_entries() {
+std::vector<Entry> kind_entries() {
   std::vector<Entry> entries;
   for (const FaultKind& fault : all_fault_kinds()) {
     std::vector<std::string_view> details = fault.details;
@@ -115,6 +116,44 @@ std::vector<Entry> fault_entries() {
     entries.push_back(entry_for(fault, {{"amount", "Amount", std::string(fault.amount)},
                                         {"details", "Detail", join_names(details, ", ")}}));
     if (fault.name == "gc-pause") entries.back().alias = "pause";
+  }
+  return entries;
+}
+
+/// The fault's other spellings in any command, without its kinds.
+std::string spellings_of(const FaultType& fault) {
+  const FaultAliases& aliases = fault.aliases;
+  const grammar::Words kinds = grammar::split_at_commas(aliases.kinds);
+  grammar::Words spellings;
+  for (const std::string_view list :
+       {aliases.matrix_columns, aliases.library_column, aliases.others}) {
+    for (std::string& one : grammar::split_at_commas(list)) {
+      const bool is_known = find_fault_type(one) != nullptr || std::ranges::count(kinds, one) > 0 ||
+                            std::ranges::count(spellings, one) > 0;
+      if (!is_known) spellings.push_back(std::move(one));
+    }
+  }
+  return join_names(spellings, ", ");
+}
+
+/// The named faults, and the kinds that have no name. Scripts read the other kinds here too.
+std::vector<Entry> fault_entries() {
+  std::vector<Entry> kinds = kind_entries();
+  std::vector<Entry> entries;
+  for (const FaultType& fault : fault_table) {
+    const auto same = std::ranges::find(kinds, fault.name, &Entry::name);
+    Entry entry =
+        same != kinds.end() ? *same : Entry{std::string(fault.name), std::string(fault.when)};
+    grammar::Words own = grammar::split_at_commas(fault.aliases.kinds);
+    std::erase_if(own, [](const std::string& kind) { return find_fault_kind(kind) == nullptr; });
+    entry.facts.push_back({"kinds", "Kinds", join_names(own, ", ")});
+    entry.facts.push_back({"spellings", "Other spellings", spellings_of(fault)});
+    entries.push_back(std::move(entry));
+  }
+  for (Entry& kind : kinds) {
+    if (find_fault_type(kind.name) != nullptr) continue;
+    kind.is_listed = name_of_kind(kind.name, true) == kind.name;
+    entries.push_back(std::move(kind));
   }
   return entries;
 }
@@ -194,9 +233,13 @@ const std::vector<Topic>& all_topics() {
        "change its settings with `--set`.",
        entries_in<all_workloads>},
       {"faults", "fault", "Faults",
-       "Choose faults with `--faults`. In a scenario file, the keys `amount` and `detail` set a "
-       "fault's size and variant.",
+       "Choose faults with `--faults`. Those that follow `contention` work only with `run` and "
+       "`sweep`.",
        fault_entries},
+      {"kinds", "kind", "Kinds in scenario files",
+       "A scenario file names a fault by its kind, which is a mechanism for any target. The keys "
+       "`amount` and `detail` set its size and variant.",
+       kind_entries},
       {"columns", "column", "Matrix columns",
        "Each column of `lockstep matrix` tests one condition. Choose columns with `--faults`. A "
        "fault's name selects all columns that use it.",

@@ -146,7 +146,7 @@ class CiSession {
         request_(request),
         context_(context),
         terminal_(context.terminal),
-        explain_(context.command("explain") + " "),
+        explain_(context.command("replay") + " "),
         corpus_(std::filesystem::path(request.file).parent_path() / file.corpus) {}
 
   Checked<ExitCode> run(Duration budget) {

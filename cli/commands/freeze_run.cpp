@@ -37,7 +37,7 @@ Checked<WorldTime> time_of_step(const ReplayRequest& request, const Scenario& sc
     return wrong_usage("the run has no failure, so it has no steps", where, "give a time instead");
   if (number > diagnosis->steps.size()) {
     return wrong_usage("the evidence has only " + reports::counted(diagnosis->steps.size(), "step"),
-                       where, "`lockstep explain` lists them");
+                       where, "`lockstep replay` without --until lists them");
   }
   return diagnosis->steps[number - 1].at;
 }
@@ -149,7 +149,7 @@ Checked<ExitCode> freeze_run(const ReplayRequest& request, const Scenario& scena
                              VerbContext context) {
   if (!reports::uses_real_programs(scenario)) {
     return wrong_usage("a built-in lock has no processes or files", "--until " + request.until,
-                       "to see its messages, run: " + context.command("explain", request.run));
+                       "to see its messages, run: " + context.command("replay", request.run));
   }
   std::error_code absent;
   if (fs::exists(request.output, absent) &&

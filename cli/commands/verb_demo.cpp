@@ -37,19 +37,23 @@ Act act(const std::string& name, const Scenario& scenario, const std::string& ou
   return Act{name, explained_run(scenario), path_in(output, name)};
 }
 
+/// No lease survives the demo's pause, so its damage is a risk and not a bug.
+TestStatus status_of_act(const Act& one) {
+  return harmed(one.timed.outcome) ? TestStatus::risk : TestStatus::pass;
+}
+
 /// The first run in brief, and what the fix changes in the second.
 std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::TextOptions& text) {
   const Outcome& before = unfenced.timed.outcome;
   const Outcome& after = fenced.timed.outcome;
   reports::TextOptions one_line = text;
   one_line.detail = reports::Detail::headline;
-  std::string first_line = reports::tell(before, one_line);
+  std::string first_line = reports::tell(before, one_line, {.status = status_of_act(unfenced)});
   std::optional<reports::Diagnosis> diagnosis = reports::diagnose(before);
   if (!diagnosis) return first_line;
   diagnosis->fix.command.clear();  // the second run shows the fix
   const std::string second_run = reports::labelled(
-      reports::answer_label(harmed(after) ? reports::Answer::fail : reports::Answer::pass,
-                            text.colour),
+      reports::answer_label(status_of_act(fenced), text.colour),
       fmt::format("{} with --resource {} {}.", after.scenario.lock,
                   alias_of(after.scenario.resource),
                   harmed(after) ? "also loses updates" : "rejects the stale write"),
@@ -63,20 +67,21 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
 
 void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
                 const reports::TextOptions& text, Terminal& terminal) {
+  const auto whole = [&](const Act& one) {
+    return reports::tell(one.timed.outcome, text, {.status = status_of_act(one)});
+  };
   if (text.detail == reports::Detail::headline) {
-    terminal.out << reports::tell(unfenced.timed.outcome, text);
+    terminal.out << whole(unfenced);
     return;
   }
   if (text.detail == reports::Detail::brief) {
     terminal.out << brief_demo(unfenced, fenced, text);
   } else {
-    terminal.out << reports::tell(unfenced.timed.outcome, text)
-                 << "\nThe same seed and pause, with fencing tokens:\n\n"
-                 << reports::tell(fenced.timed.outcome, text);
+    terminal.out << whole(unfenced) << "\nThe same seed and pause, with fencing tokens:\n\n"
+                 << whole(fenced);
   }
   const auto result = [&](const Act& one) {
-    return reports::answer_label(
-        harmed(one.timed.outcome) ? reports::Answer::fail : reports::Answer::pass, text.colour);
+    return reports::answer_label(status_of_act(one), text.colour);
   };
   terminal.out << fmt::format(
       "\nReports  {}/timeline.html\n         {}/timeline.html\n\n"

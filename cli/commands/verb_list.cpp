@@ -128,8 +128,9 @@ std::string listings_as_json(const std::vector<Listing>& listings) {
 /// Keeps the entry with that name, or else all entries that mention it.
 Checked<void> select_entries(Listing& listing, const std::string& name) {
   const std::vector<std::string> known = names_in(listing.entries);
+  const bool is_name = std::ranges::count(known, name) > 0;
   const auto has_name = [&](const catalog::Entry& entry) {
-    return entry.name == name || entry.alias == name;
+    return (is_name ? entry.name : entry.alias) == name;
   };
   const bool is_exact = std::ranges::any_of(listing.entries, has_name);
   std::erase_if(listing.entries, [&](const catalog::Entry& entry) {
@@ -166,10 +167,14 @@ Checked<ExitCode> list(const ListRequest& request, VerbContext context) {
   }
   if (context.json) {
     context.terminal.out << listings_as_json(listings) << "\n";
-  } else {
-    print_listings(listings, request.verbose || listings.front().entries.size() == 1,
-                   context.terminal);
+    return ExitCode::met;
   }
+  for (Listing& listing : listings) {
+    if (request.name.empty())
+      std::erase_if(listing.entries, [](const catalog::Entry& one) { return !one.is_listed; });
+  }
+  print_listings(listings, request.verbose || listings.front().entries.size() == 1,
+                 context.terminal);
   return ExitCode::met;
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "cli/commands/freeze_run.hpp"
+#include "cli/commands/run_steps.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/input/finding_files.hpp"
 #include "cli/input/scenario_source.hpp"
@@ -17,10 +18,20 @@
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
-#include "reports/text/diagnosis_text.hpp"
 
 namespace lockstep {
 namespace {
+
+/// A finding outlives changes of the program, so it has no result to compare with. Neither has a
+/// scenario file that lies beside the saved one.
+bool has_saved_result(const SavedRun& saved) {
+  namespace fs = std::filesystem;
+  if (is_finding(saved.scenario_path)) return false;
+  if (fs::path(saved.scenario_path).filename() == "scenario.toml") return true;
+  std::error_code absent;
+  return fs::exists(fs::path(saved.folder) / "outcome.json", absent) &&
+         !fs::exists(fs::path(saved.folder) / "scenario.toml", absent);
+}
 
 Checked<SavedOutcome> load_outcome(const SavedRun& saved) {
   const std::string path = (std::filesystem::path(saved.folder) / "outcome.json").string();
@@ -133,30 +144,31 @@ void tell_json(const SavedOutcome& saved, const Outcome& now,
 }  // namespace
 
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
-  const Checked<SavedRun> saved = load_run(request.run);
-  if (!saved) return complain(saved.error());
-  const bool explains = request.until.empty() && is_finding(saved->scenario_path);
-  if (!explains) note_checkout(saved->scenario, request.run, context.terminal);
-  if (!request.until.empty()) return freeze_run(request, saved->scenario, context);
-  if (!request.queries.empty() || !request.commands.empty() || !request.output.empty() ||
-      request.wait) {
-    return wrong_usage("--query, --exec, --wait and -o need a frozen run", {},
+  const ExplainRequest steps{request.run, request.exports, request.output};
+  const bool freezes = !request.until.empty();
+  if (!freezes && (!request.queries.empty() || !request.commands.empty() || request.wait)) {
+    return wrong_usage("--query, --exec and --wait need a frozen run", {},
                        "add --until end, or a time");
   }
-  // A finding outlives changes of the program, so it has no digest to compare with.
-  if (explains) return explain({request.run, {}, {}}, context);
+  if (freezes && !request.exports.empty())
+    return wrong_usage("--export needs the whole run", {}, "remove --until");
+  if (!freezes && is_built_in_scenario(request.run)) return explain(steps, context);
+  const Checked<SavedRun> saved = load_run(request.run);
+  if (!saved) return complain(saved.error());
+  if (!freezes && !has_saved_result(*saved)) return explain(steps, context);
+  note_checkout(saved->scenario, request.run, context.terminal);
+  if (freezes) return freeze_run(request, saved->scenario, context);
   const Checked<SavedOutcome> before = load_outcome(*saved);
   if (!before) return complain(before.error());
   const Bounds bounds{.events = before->event_limit};
-  TimedOutcome now = timed_run(saved->scenario, false, bounds);
+  const TimedOutcome now = timed_run(saved->scenario, false, bounds);
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
   (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
   context.terminal.out << std::flush;
-  if (!diverged && !context.json && !context.terminal.quiet) {
-    prepare_diagnosis(now.outcome, nullptr, bounds);
-    if (const auto diagnosis = reports::diagnose(now.outcome)) {
-      context.terminal.out << reports::cause_text(*diagnosis, context.terminal.colours_on_out());
-    }
+  const bool shows_steps = !diverged && !context.json && !context.terminal.quiet;
+  if (shows_steps || !request.output.empty() || !request.exports.empty()) {
+    const Checked<ExitCode> shown = show_steps(steps, *saved, shows_steps, context);
+    if (!shown) return shown;
   }
   if (!now.outcome.failure.empty()) return ExitCode::internal;
   return diverged ? ExitCode::diverged : ExitCode::met;

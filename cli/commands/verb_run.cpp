@@ -61,7 +61,7 @@ void print_run(const RunRequest& request, const std::vector<std::string>& requir
   if (!request.output.empty()) {
     text.report = path_in(request.output, "timeline.html");
     if (first_violation_of(outcome) != nullptr) {
-      text.reproduce = context.command("explain", request.output);
+      text.reproduce = context.command("replay", request.output);
     }
   }
   reports::RunNotes notes{.required = required, .next = next_command(request)};

@@ -15,7 +15,7 @@ void print_shrunk(const ShrinkRequest& request, const ShrunkRun& shrunk, const O
                   const VerbContext& context) {
   reports::TextOptions text = text_options(context, request.verbose);
   if (!request.output.empty()) {
-    text.reproduce = context.command("explain", request.output);
+    text.reproduce = context.command("replay", request.output);
     text.report = path_in(request.output, "timeline.html");
   }
   context.terminal.out << tell(shrunk) << "\n" << reports::tell(outcome, text);

@@ -144,7 +144,7 @@ OptionGroups bind_libraries(Request& request) {
 
 CommandGroup compare_commands() {
   return {
-      "Compare locks",
+      "Measure locks",
       {
           {"compare",
            "Compare the failure rates of two locks",
@@ -153,7 +153,8 @@ CommandGroup compare_commands() {
              "lockstep compare redis-setpx redlock --faults power-loss"},
             {"Compare two lease lengths",
              "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults pause"}},
-           bind_compare},
+           bind_compare,
+           "lockstep test A B"},
           {"versus",
            "Show two locks side by side on one seed",
            "Runs each lock once, and shows where the results differ.",
@@ -161,7 +162,8 @@ CommandGroup compare_commands() {
              "lockstep versus redis-setpx redlock --faults power-loss -o versus"},
             {"Try a known bug on another lock",
              "lockstep versus redis-setpx zk-seq --scenario write-after-pause"}},
-           bind_versus},
+           bind_versus,
+           "lockstep test A B"},
           {"envelope",
            "Find the safe range of two parameters",
            "Each parameter is a setting, such as the lease length, or the size of a fault, "
@@ -172,12 +174,12 @@ CommandGroup compare_commands() {
              "lockstep envelope redis-setpx --x pause=0..20s --y delay=0..5s -o chart"}},
            bind_envelope},
           {"matrix",
-           "Show which locks tolerate which faults",
-           "Tests each lock under each targeted fault, and compares the result with the "
-           "expected one.",
+           "Check the built-in locks against their expected results",
+           "Tests each lock under each targeted fault. To choose between locks, use "
+           "`lockstep test A B` instead.",
            {{"Test one lock under every fault", "lockstep matrix --locks redis-setpx"},
-            {"Compare two locks, and save an HTML report",
-             "lockstep matrix --locks redlock,zk-seq --faults pause,crash -o matrix"}},
+            {"Check two locks, and save an HTML report",
+             "lockstep matrix --locks redlock,zk-seq --faults pause,client-crash -o matrix"}},
            bind_matrix},
           {"libraries",
            "Test published lock libraries against real servers",
@@ -186,7 +188,8 @@ CommandGroup compare_commands() {
            {{"Test one library under pauses", "lockstep libraries flock --faults pause"},
             {"Save an HTML report", "lockstep libraries flock --faults client-crash -o report"}},
            bind_libraries},
-      }};
+      },
+      true};
 }
 
 }  // namespace lockstep::grammar

@@ -6,9 +6,12 @@ namespace {
 
 OptionGroup saved_run_argument(std::string& run) {
   return {"Arguments",
-          {Option{"", "RUN", &run, "A saved finding, a directory that -o wrote, or a scenario file"}
+          {Option{"", "RUN", &run,
+                  "A saved finding, a directory that -o wrote, a scenario file, or a built-in "
+                  "scenario"}
                .required()
-               .path()}};
+               .path()
+               .listed_in({"scenarios"})}};
 }
 
 OptionGroup failing_run_argument(std::string& run) {
@@ -46,6 +49,12 @@ OptionGroups bind_shrink(Request& request) {
 OptionGroups bind_replay(Request& request) {
   auto& replay = request.verb.emplace<ReplayRequest>();
   return {saved_run_argument(replay.run),
+          {"Output",
+           {Option{"-o,--output", "DIR", &replay.output,
+                   "Directory for the run and its HTML timeline. With --until, a new or empty "
+                   "directory for each node's log and files"}
+                .output_path(),
+            export_option(replay.exports)}},
           {"Freeze real programs",
            {
                Option{"--until", "WHEN", &replay.until,
@@ -57,9 +66,6 @@ OptionGroups bind_replay(Request& request) {
                       "Run a shell command there, in the simulated network"},
                Option{"--wait", "", &replay.wait,
                       "Keep the processes for a debugger until a line is read from standard input"},
-               Option{"-o,--output", "DIR", &replay.output,
-                      "A new or empty directory for each node's log and files"}
-                   .output_path(),
            }}};
 }
 
@@ -101,7 +107,8 @@ CommandGroup debug_commands() {
            "Repeats the run with tracing on. To save a run, use `lockstep run LOCK -o out`.",
            {{"Explain the run in out/", "lockstep explain out"},
             {"Export its trace for Perfetto", "lockstep explain out --export perfetto=trace.json"}},
-           bind_explain},
+           bind_explain,
+           "lockstep replay"},
           {"shrink",
            "Reduce a failing run to a minimal case",
            "Removes faults and clients, and simplifies settings, as long as the run still fails.",
@@ -110,13 +117,14 @@ CommandGroup debug_commands() {
              "lockstep shrink write-after-pause --property no-lost-update"}},
            bind_shrink},
           {"replay",
-           "Repeat a finding or a saved run step by step, or freeze it",
-           "A finding is shown message by message. Another run is compared with its saved result, "
-           "and the exit code is 3 if they differ. With --until, it stops real programs at that "
-           "moment and lists their "
-           "processes.",
-           {{"Replay the run in out/", "lockstep replay out"},
-            {"Print the comparison as JSON", "lockstep replay out/scenario.toml --json"}},
+           "Show a finding or a saved run step by step, or freeze it",
+           "Add -v for the result of each property. A run that `lockstep run -o` saved is also "
+           "compared with its saved result, and the exit code is 3 if they differ. With --until, "
+           "it stops real programs at that moment and lists their processes.",
+           {{"Show the run in out/", "lockstep replay out"},
+            {"Show a known bug, and save its timeline",
+             "lockstep replay write-after-pause -o timeline"},
+            {"Export a trace for Perfetto", "lockstep replay out --export perfetto=trace.json"}},
            bind_replay},
           {"odds",
            "Find the event that made a failure inevitable",

@@ -27,8 +27,8 @@ OptionGroups bind_exhaust(Request& request) {
       {"Search",
        {
            Option{"-f,--faults,--kinds", "FAULTS", name_or_count,
-                  "Faults to inject: pause, crash, delay, loss or clock-jump. A number means "
-                  "--max-faults"}
+                  "Kinds of fault to inject: pause, crash, delay, loss or clock-jump. A number "
+                  "means --max-faults"}
                .comma_separated()
                .by_default("all")
                .suggest({"pause", "crash", "delay", "loss", "clock-jump"}),
@@ -124,7 +124,7 @@ CommandGroup search_commands() {
            "grows quickly with --max-faults.",
            {{"Try every single fault", "lockstep exhaust redis-fence-atomic --resource fence-all"},
             {"Try up to two pauses or crashes per run",
-             "lockstep exhaust redis-setpx --faults pause,crash --max-faults 2"}},
+             "lockstep exhaust redis-setpx --faults pause,client-crash --max-faults 2"}},
            bind_exhaust},
           {"campaign",
            "Show the runs and failures in a campaign file",

@@ -49,15 +49,12 @@ OptionGroups bind_new(Request& request) {
       {"Arguments",
        {
            Option{"", "KIND", &project.what,
-                  "`app` drafts a lockstep.toml for your application. `example`, `program`, "
-                  "`server` and `workers` write Python examples. `lock`, `workload`, `fault` and "
-                  "`model` create a C++ project"}
+                  "`example`, `program`, `server` and `workers` write Python examples. `lock`, "
+                  "`workload`, `fault` and `model` create a C++ project"}
                .required()
-               .suggest({"app", "example", "server", "workers", "lock", "program", "workload",
-                         "fault", "model"}),
-           Option{"", "NAME", &project.name,
-                  "The project's name, such as my-lock. For `app`, its directory or Compose file"}
-               .path(),
+               .suggest({"example", "server", "workers", "lock", "program", "workload", "fault",
+                         "model"}),
+           Option{"", "NAME", &project.name, "The project's name, such as my-lock"}.path(),
        }},
       {"Project",
        {
@@ -111,13 +108,6 @@ CommandGroup start_commands() {
                {{"Draft both files for the application in this directory", "lockstep init"},
                 {"Test one program on GitLab", "lockstep init ./worker.py --ci gitlab"}},
                bind_init},
-              {"demo",
-               "Show a lock failing, and how fencing tokens prevent data loss",
-               "Pauses a client while it holds a lock, once without fencing tokens and once with "
-               "them. Saves an HTML timeline of each run.",
-               {{"Run the demo", "lockstep demo"},
-                {"Show all checks, and save the timelines in demo/", "lockstep demo -v -o demo"}},
-               bind_demo},
               {"list",
                "List built-in locks, faults, scenarios and more",
                "Add -v for the details of every entry. In a pipe, each entry is one line that "
@@ -138,6 +128,13 @@ CommandGroup start_commands() {
 CommandGroup learn_commands() {
   return {"Learn",
           {
+              {"demo",
+               "Show a lock failing, and how fencing tokens prevent data loss",
+               "Pauses a client while it holds a lock, once without fencing tokens and once with "
+               "them. Saves an HTML timeline of each run.",
+               {{"Run the demo", "lockstep demo"},
+                {"Show all checks, and save the timelines in demo/", "lockstep demo -v -o demo"}},
+               bind_demo},
               {"lesson",
                "Study a well-known lock bug and its fix",
                "Each lesson runs a bug, asks a question about it, and runs the fixed version.",
@@ -151,8 +148,7 @@ CommandGroup learn_commands() {
                {{"Print the playground's address", "lockstep playground --no-browser"},
                 {"Save a copy to share", "lockstep playground -o playground.html"}},
                bind_playground},
-          },
-          true};
+          }};
 }
 
 }  // namespace lockstep::grammar

@@ -22,7 +22,7 @@ OptionGroups bind_test(Request& request) {
            Option{"--serializable", "", &test.serializable,
                   "Also compare overlapping requests with their serial orders"},
            Option{"-f,--faults", "FAULTS", &test.scenario.faults,
-                  "Try only these faults (see `lockstep list risks`), or `none`. `saved` repeats "
+                  "Try only these faults (see `lockstep list faults`), or `none`. `saved` repeats "
                   "only a scenario's own run"}
                .comma_separated()
                .by_default("all")
@@ -141,7 +141,7 @@ CommandGroup test_commands() {
       "Test a lock",
       {
           {"test",
-           "Find bugs and risks, and say what to change",
+           "Find bugs and risks in one lock, or compare several",
            "Damaged data fails, and protected data passes. A bug is something that a correct lock "
            "of this type "
            "would not do. A risk is a condition that the lock's design cannot tolerate. Add -v "
@@ -153,35 +153,38 @@ CommandGroup test_commands() {
             {"Fail only on bugs", "lockstep test redis-setpx-lease --accept risks"}},
            bind_test},
           {"sweep",
-           "Run many simulations with the faults you choose",
-           "Each run has its own seed. The default fault set contains the faults that a "
+           "Search random runs for a long time, or on many machines",
+           "Start with `lockstep test`, which plans its faults. In a sweep, each run has its own "
+           "seed, and a campaign file can record them all. The default fault set contains the "
+           "faults that a "
            "correct lock of this type tolerates. With that set, the scenario options that you "
            "omit may vary between runs.",
            {{"Test a lock under the default fault set", "lockstep sweep redlock --runs 200"},
             {"Choose the faults, and save an HTML report",
-             "lockstep sweep redis-setpx --faults pause,crash -o report"},
+             "lockstep sweep redis-setpx --faults pause,client-crash -o report"},
             {"Check that fencing tokens prevent lost updates",
              "lockstep sweep zk-seq -f pause -r fence-all --require no-lost-update"}},
            bind_sweep},
           {"run",
-           "Run one simulation",
+           "Run one simulation, and report each property",
            "The same options and seed always give the same run. Options override the values of "
            "a scenario. Add -v for all checks, all settings and the digest.",
            {{"Run a known bug", "lockstep run write-after-pause"},
             {"Inject pauses, and save the run in out/",
              "lockstep run redis-setpx --faults pause --seed 42 -o out"},
             {"Change the lease and the number of clients",
-             "lockstep run redlock --set ttl=5s --clients 5"}},
+             "lockstep run redlock --set lease=5s --clients 5"}},
            bind_run},
           check_command(),
           {"ci",
            "Run the checks in lockstep.json",
            "Replays the saved failures of earlier runs first, and then tries new seeds. Without "
-           "that file, it runs `lockstep test`, which new projects should use.",
+           "that file, it runs `lockstep test`.",
            {{"Run all checks", "lockstep ci"},
             {"Limit the time, and write a report for the CI server",
              "lockstep ci --budget 5m --junit results.xml"}},
-           bind_ci},
+           bind_ci,
+           "lockstep test"},
       }};
 }
 

@@ -49,8 +49,10 @@ class Completer {
     } else if (command_ != nullptr) {
       offer_argument();
     } else if (arguments_.empty()) {
-      for (const grammar::Command& command : grammar::all_commands())
-        offer(command.name, command.summary);
+      for (const grammar::CommandGroup& group : grammar::command_groups()) {
+        for (const grammar::Command& command : group.current_commands())
+          offer(command.name, command.summary);
+      }
     }
     std::string out = takes_path_ ? "files\n" : "words\n";
     for (const help::Term& offered : offers_)
@@ -101,7 +103,9 @@ class Completer {
   }
 
   void offer_entries(const std::string& topic) {
-    for (const catalog::Entry& entry : catalog::entries_of(topic)) offer(entry.name, entry.summary);
+    for (const catalog::Entry& entry : catalog::entries_of(topic)) {
+      if (entry.is_listed) offer(entry.name, entry.summary);
+    }
   }
 
   void offer_topic(const std::string& topic) {

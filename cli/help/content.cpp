@@ -49,6 +49,17 @@ std::string usage_of(const grammar::Command& command) {
   return usage + " [OPTIONS]";
 }
 
+std::string description_of(const grammar::Command& command) {
+  if (command.replacement.empty()) return command.description;
+  return fmt::format("This command keeps working, but `{}` replaces it. {}", command.replacement,
+                     command.description);
+}
+
+std::string replaced_commands_text() {
+  return fmt::format("These older commands keep working: {}. Their help names what replaces them.",
+                     fmt::join(names_in(grammar::replaced_commands()), ", "));
+}
+
 std::vector<Section> option_sections(const grammar::Command& command) {
   Request defaults;
   std::vector<Section> sections;
@@ -64,9 +75,9 @@ Section global_option_section() {
 
 std::vector<grammar::Example> first_examples() {
   return {
-      {"Test the application that lockstep.toml describes", "lockstep test"},
-      {"Test your own program", "lockstep test ./worker.py"},
       {"Test a built-in lock", "lockstep test redlock"},
+      {"Test your own program", "lockstep test ./worker.py"},
+      {"Test the application that lockstep.toml describes", "lockstep test"},
       {"Find out from logs whether two hosts held a lock", "lockstep check app-1.log app-2.log"}};
 }
 
@@ -106,7 +117,7 @@ std::vector<Section> exit_code_sections() {
            {"UNKNOWN", "Too little was observed. The output says what is missing. Exit code 2."},
        }},
       {"Results of single properties",
-       "`run`, `sweep`, `ci` and `check` report each property. The lock's own guarantees decide "
+       "`run`, `sweep` and `check` report each property. The lock's own guarantees decide "
        "their exit code, so a run can lose updates and exit with 0. `--require no-lost-update` "
        "changes that. With `--expect violation`, a violation exits with 0 and a pass with 1.",
        {
@@ -130,13 +141,13 @@ std::vector<Section> exit_code_sections() {
 std::vector<Section> alias_sections() {
   std::vector<Section> sections{
       {"",
-       "Both names in each row mean the same. Names of faults, settings and resource policies also "
-       "work in scenario files and in lockstep.json. `--faults` also takes the names of risks, and "
-       "of the columns of `matrix` and `libraries`."},
+       "Both names in each row mean the same. Names of settings and resource policies also work in "
+       "scenario files and in lockstep.json. `lockstep list faults -v` shows the other spellings "
+       "of each fault."},
       {"Options",
        "",
        {
-           {"--faults gc-pause", "`--faults pause`"},
+           {"--faults pause", "`--faults gc-pause`"},
            {"--faults default", "`--faults usual`"},
            {"--set lease=10s", "`--set ttl=10s`"},
            {"--set session=10s", "`--set lease=10s`, if the lock calls its lease a session"},
@@ -144,6 +155,7 @@ std::vector<Section> alias_sections() {
            {"exhaust --max-faults N", "`exhaust --faults N`"},
            {"exhaust --faults NAMES", "`exhaust --kinds NAMES`"},
            {"envelope --runs N", "`envelope --seeds N`"},
+           {"init --ci none", "`new app`"},
        }},
   };
   for (const char* topic : {"resources", "columns"}) {

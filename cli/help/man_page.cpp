@@ -81,7 +81,7 @@ std::vector<Term> common_options() {
 
 std::string roff_command(const grammar::Command& command, const std::vector<Term>& common) {
   std::string out = fmt::format(".SS {}\n{}.\n{}\n", roff(usage_of(command)), roff(command.summary),
-                                roff(command.description));
+                                roff(description_of(command)));
   std::vector<std::string> shared;
   for (const Term& term : option_terms(command)) {
     if (std::ranges::any_of(common, [&](const Term& other) { return same_term(term, other); })) {
@@ -134,7 +134,7 @@ std::string man_page(const std::string& version) {
          {"lockstep-findings/", "The findings that `lockstep test` has saved, and tries first."},
          {"scenario.toml", "Holds all inputs of a saved run, in its output directory."}}}});
   out += ".SH EXAMPLES\n" + roff_examples(first_examples());
-  for (const char* name : {"sweep", "run", "shrink"})
+  for (const char* name : {"test", "replay", "lesson"})
     out += roff_examples(grammar::find_command(name)->examples);
   return out +
          roff_chapter("SEE ALSO",

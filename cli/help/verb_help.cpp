@@ -30,8 +30,8 @@ std::string example_lines(const std::string& command, std::size_t width) {
 }
 
 /// What a new user needs, in the order of use.
-constexpr std::string_view main_commands[] = {"init",  "test", "replay", "open",
-                                              "check", "list", "lesson", "doctor"};
+constexpr std::string_view main_commands[] = {"demo",  "init",   "test", "replay", "open",
+                                              "check", "lesson", "list", "new",    "doctor"};
 
 std::string overview_help(const Terminal& terminal) {
   help::Section commands{"Commands"};
@@ -55,23 +55,25 @@ std::string all_commands_help(const Terminal& terminal) {
   std::string brief_groups;
   for (const grammar::CommandGroup& group : grammar::command_groups()) {
     if (group.is_brief) {
-      const std::string names = fmt::format("{}", fmt::join(names_in(group.commands), ", "));
+      const std::string names =
+          fmt::format("{}", fmt::join(names_in(group.current_commands()), ", "));
       brief_groups += terminal.paint(reports::padded(group.title + ':', names_column), "1");
       brief_groups += reports::wrapped(names, names_column, terminal.width) + '\n';
       continue;
     }
     sections.push_back({group.title});
-    for (const grammar::Command& command : group.commands)
+    for (const grammar::Command& command : group.current_commands())
       sections.back().terms.push_back({command.name, command.summary});
   }
   const std::string out = help_header(help::tagline, help::general_usage, terminal);
-  return out + fmt::format("{}\n{}", format_sections(sections, terminal), brief_groups);
+  return out + fmt::format("{}\n{}\n{}", format_sections(sections, terminal), brief_groups,
+                           help::format_sections({{"", help::replaced_commands_text()}}, terminal));
 }
 
 std::string command_help(const grammar::Command& command, const Terminal& terminal) {
   std::string out = help_header(command.summary, help::usage_of(command), terminal);
-  out += help::format_sections({help::Section{"", command.description}, help::Section{"Examples"}},
-                               terminal);
+  out += help::format_sections(
+      {help::Section{"", help::description_of(command)}, help::Section{"Examples"}}, terminal);
   for (const grammar::Example& example : command.examples) {
     out += "  # ";
     for (const char c : reports::wrapped(example.purpose, 0, terminal.width - 4)) {

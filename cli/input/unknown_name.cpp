@@ -60,7 +60,9 @@ std::string advice_for_name(const std::string& typed, const std::vector<std::str
 }
 
 std::string advice_for_fault(const std::string& typed) {
-  std::vector<std::string> known = names_in(all_fault_kinds());
+  // The names come first, so that they win over an equally close kind.
+  std::vector<std::string> known = names_in(fault_table);
+  std::ranges::move(names_in(all_fault_kinds()), std::back_inserter(known));
   std::ranges::move(all_fault_names(), std::back_inserter(known));
   known.emplace_back("default");
   return advice_for_name(typed, known, "faults");

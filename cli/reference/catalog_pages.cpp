@@ -69,13 +69,38 @@ std::string topic_table(std::string_view name) {
   return table(header, rows);
 }
 
-OutputFile table_page(const std::string& name, std::initializer_list<const char*> related) {
-  std::string out = topic_header(name) + topic_table(name);
-  for (const char* other : related) {
-    const catalog::Topic& topic = *catalog::find_topic(other);
-    out += heading(2, topic.title) + paragraph(topic.introduction) + topic_table(other);
+std::string topic_sections(std::initializer_list<const char*> names) {
+  std::string out;
+  for (const char* name : names) {
+    const catalog::Topic& topic = *catalog::find_topic(name);
+    out += heading(2, topic.title) + paragraph(topic.introduction) + topic_table(name);
   }
-  return {name + ".md", out};
+  return out;
+}
+
+OutputFile table_page(const std::string& name, std::initializer_list<const char*> related) {
+  return {name + ".md", topic_header(name) + topic_table(name) + topic_sections(related)};
+}
+
+OutputFile fault_page() {
+  std::vector<Cells> rows;
+  for (const catalog::Entry& entry : catalog::entries_of("faults")) {
+    const auto fact = [&entry](std::string_view key) {
+      const auto found = std::ranges::find(entry.facts, key, &catalog::Fact::key);
+      return found == entry.facts.end() ? "" : prose(found->text);
+    };
+    if (entry.is_listed)
+      rows.push_back({code(entry.name), prose(entry.summary), fact("kinds"), fact("spellings")});
+  }
+  const std::string names =
+      heading(2, "Names of faults") + paragraph(catalog::find_topic("faults")->introduction) +
+      paragraph(
+          "The same names work in `--accept` and `[accept]`, which also take the risk "
+          "`not-serializable`. The kinds, the other spellings and the codes of the matrix keep "
+          "working. One that occurs in several rows selects several faults.") +
+      table({"Name", "Description", "Kinds", "Other spellings"}, rows);
+  return {"faults.md",
+          page_title("Faults") + names + topic_sections({"kinds", "columns", "strategies"})};
 }
 
 std::vector<OutputFile> lock_pages() {
@@ -102,7 +127,7 @@ std::vector<OutputFile> lock_pages() {
 
 std::vector<OutputFile> catalog_pages() {
   std::vector<OutputFile> pages = lock_pages();
-  pages.push_back(table_page("faults", {"columns", "risks", "strategies"}));
+  pages.push_back(fault_page());
   pages.push_back(table_page("resources", {}));
   pages.push_back(table_page("properties", {"models"}));
   pages.push_back({"workloads.md",

@@ -125,7 +125,7 @@ std::string filled(std::string_view text, const std::string& what, const std::st
   replace_all(out, "my_lock::", in_snake_case(own) + "::");
   replace_all(out, "MyLock", type_name(own));
   if (what != "lock") {
-    replace_all(out, "lockstep run --plugin build/libmy_lock.so my-lock\nlockstep_add_plugin",
+    replace_all(out, "lockstep test --plugin build/libmy_lock.so my-lock\nlockstep_add_plugin",
                 "README.md explains how to use it\nlockstep_add_plugin");
   }
   replace_all(out, "my-lock", name);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "core/fault_table.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
@@ -34,23 +35,23 @@ struct ClassName {
   std::string_view kind{};
 };
 constexpr ClassName class_names[] = {{"0", "contention"},
-                                     {"W", "work longer than the lease"},
-                                     {"G", "client pauses"},
-                                     {"C", "client crashes"},
-                                     {"Rf", "server restarts"},
-                                     {"Rn", "server state loss", "state-loss"},
+                                     {"W", "long-work"},
+                                     {"G", "pause"},
+                                     {"C", "client-crash"},
+                                     {"Rf", "server-restart"},
+                                     {"Rn", "state-loss", "state-loss"},
                                      {"Fo", "failover"},
-                                     {"J+", "forward server clock jumps", "clock-jump"},
-                                     {"J-", "backward server clock jumps"},
-                                     {"Jc", "client clock jumps"},
-                                     {"d", "small clock drift"},
-                                     {"D", "large clock drift", "clock-drift"},
-                                     {"Ps", "partitions"},
-                                     {"Pa", "one-way partitions"},
-                                     {"S", "message delay"},
-                                     {"X", "message loss"},
-                                     {"T", "slow replies"},
-                                     {"E", "delayed writes"}};
+                                     {"J+", "server-clock-jump (forward)", "clock-jump"},
+                                     {"J-", "server-clock-jump (backward)"},
+                                     {"Jc", "client-clock-jump"},
+                                     {"d", "clock-drift (small)"},
+                                     {"D", "clock-drift (large)", "clock-drift"},
+                                     {"Ps", "partition"},
+                                     {"Pa", "partition (one-way)"},
+                                     {"S", "message-delay"},
+                                     {"X", "packet-loss"},
+                                     {"T", "late-reply"},
+                                     {"E", "delayed-write"}};
 
 ClassName class_name_of(std::string_view summary) {
   const std::vector<FaultClass>& classes = all_fault_classes();
@@ -72,7 +73,8 @@ std::vector<std::string_view> kinds_beyond_default(const Scenario& base) {
   std::vector<std::string_view> kinds;
   for (const std::string_view summary : default_fault_names(base).left_out) {
     const std::string_view kind = class_name_of(summary).kind;
-    if (!kind.empty() && harmless_to(base.lock, kind).empty()) kinds.push_back(kind);
+    if (!kind.empty() && harmless_to(base.lock, kind).empty())
+      kinds.push_back(name_of_kind(kind, false));
   }
   return kinds;
 }

@@ -13,7 +13,7 @@ namespace lockstep {
 /// does not store the counts that this needs.
 std::vector<std::string> coverage_gaps(const FinishedSweep& sweep);
 
-/// "client pauses, client crashes, ...".
+/// "pause, client-crash, ...".
 std::string tested_faults(const DrawOptions& options);
 
 /// The faults that the user's --faults leaves out. Empty for the default fault set, because

@@ -57,7 +57,7 @@ std::string SeeAgain::sweep_up_to(std::uint64_t seed) const {
 
 std::string SeeAgain::kept_in(const std::string& folder, const std::string& file) const {
   const bool slash = file.empty() || folder.ends_with('/');
-  return context_.command("explain", folder + (slash ? "" : "/") + file);
+  return context_.command("replay", folder + (slash ? "" : "/") + file);
 }
 
 }  // namespace lockstep

@@ -221,7 +221,7 @@ void tell(const Content& content, const std::string& path, const std::string& ke
     terminal.out << "\n  Reproduce  ";
     if (kept_in.empty())
       terminal.out << context.command("campaign", path) << " -o " << shell_path(folder) << "; ";
-    terminal.out << context.command("explain", folder + "/failure.1.toml") << "\n";
+    terminal.out << context.command("replay", folder + "/failure.1.toml") << "\n";
   }
 }
 

@@ -31,7 +31,7 @@ enum class Variation : std::uint8_t {
 /// Something that happens in production: a fault, or a kind of load.
 struct Condition {
   FaultId id{};
-  std::string_view summary;  // a noun phrase: "client crashes"
+  std::string_view summary = name_of(id);  // the fault's name, and then its form in parentheses
   Variation variation = Variation::none;
   Stress stress = fault_type(id).stress;
   const ClusterRecipe* recipe = nullptr;  // set for a fault of a real cluster
@@ -56,57 +56,59 @@ struct Condition {
 
 namespace conditions {
 
-constexpr Condition contention{FaultId::contention, "contention"};
-constexpr Condition simultaneous_starts{FaultId::contention, "simultaneous starts",
+constexpr Condition contention{FaultId::contention};
+constexpr Condition simultaneous_starts{FaultId::contention, "contention (simultaneous starts)",
                                         Variation::simultaneous_starts};
-constexpr Condition acquire_timeouts{FaultId::contention, "acquire timeouts",
+constexpr Condition acquire_timeouts{FaultId::contention, "contention (acquire timeouts)",
                                      Variation::acquire_timeouts};
-constexpr Condition checked_rounds{FaultId::contention, "checks between requests",
+constexpr Condition checked_rounds{FaultId::contention, "contention (checks between requests)",
                                    Variation::checked_rounds};
-constexpr Condition thread_switches{FaultId::contention, "thread switches",
+constexpr Condition thread_switches{FaultId::contention, "contention (thread switches)",
                                     Variation::thread_switches};
-constexpr Condition slow_holder{FaultId::pause, "holds beyond the waiters' timeout",
+constexpr Condition slow_holder{FaultId::pause, "pause (beyond the waiters' timeout)",
                                 Variation::slow_holder};
-constexpr Condition outage{FaultId::server_restart, "long outages", Variation::outage};
+constexpr Condition outage{FaultId::server_restart, "server-restart (long outages)",
+                           Variation::outage};
 constexpr Condition fault_pairs{FaultId::contention, "pairs of faults", Variation::fault_pairs};
-constexpr Condition long_work{FaultId::long_work, "work longer than the lease"};
+constexpr Condition long_work{FaultId::long_work};
 
-constexpr Condition long_pause{FaultId::pause, "client pauses"};
-constexpr Condition short_pause{FaultId::pause, "pauses between commands",
+constexpr Condition long_pause{FaultId::pause};
+constexpr Condition short_pause{FaultId::pause, "pause (between commands)",
                                 Variation::between_commands};
-constexpr Condition client_crash{FaultId::client_crash, "client crashes"};
-constexpr Condition sigterm{FaultId::sigterm, "SIGTERM"};
-constexpr Condition release_race{FaultId::release_race, "a release racing with a renewal"};
+constexpr Condition client_crash{FaultId::client_crash};
+constexpr Condition sigterm{FaultId::sigterm};
+constexpr Condition release_race{FaultId::release_race};
 
-constexpr Condition partition{FaultId::partition, "partitions"};
-constexpr Condition lost_replies{FaultId::partition, "lost replies", Variation::lost_replies};
-constexpr Condition message_delay{FaultId::message_delay, "message delay"};
-constexpr Condition lost_packets{FaultId::packet_loss, "packet loss"};
-constexpr Condition late_reply{FaultId::late_reply, "late replies"};
-constexpr Condition delayed_write{FaultId::delayed_write, "delayed writes"};
-constexpr Condition connection_reset{FaultId::connection_reset, "connection resets"};
+constexpr Condition partition{FaultId::partition};
+constexpr Condition lost_replies{FaultId::partition, "partition (lost replies)",
+                                 Variation::lost_replies};
+constexpr Condition message_delay{FaultId::message_delay};
+constexpr Condition lost_packets{FaultId::packet_loss};
+constexpr Condition late_reply{FaultId::late_reply};
+constexpr Condition delayed_write{FaultId::delayed_write};
+constexpr Condition connection_reset{FaultId::connection_reset};
 
-constexpr Condition redis_error{FaultId::redis_error, "Redis errors"};
-constexpr Condition sql_error{FaultId::sql_error, "failed SQL statements"};
-constexpr Condition sql_timeout{FaultId::sql_timeout, "SQL timeouts"};
-constexpr Condition http_error{FaultId::http_error, "failed HTTP calls"};
+constexpr Condition redis_error{FaultId::redis_error};
+constexpr Condition sql_error{FaultId::sql_error};
+constexpr Condition sql_timeout{FaultId::sql_timeout};
+constexpr Condition http_error{FaultId::http_error};
 
-constexpr Condition slow_commits{FaultId::slow_disk, "slow commits"};
-constexpr Condition server_pause{FaultId::server_pause, "server pauses"};
-constexpr Condition server_partition{FaultId::server_partition, "partitions between servers"};
-constexpr Condition server_restart{FaultId::server_restart, "server restarts"};
-constexpr Condition disk_error{FaultId::disk_error, "disk errors"};
-constexpr Condition membership_change{FaultId::membership, "membership changes"};
-constexpr Condition lost_state{FaultId::state_loss, "server state loss"};
-constexpr Condition leader_change{FaultId::failover, "failover"};
-constexpr Condition overlapping_faults{FaultId::failover, "overlapping faults"};
-constexpr Condition election_outage{FaultId::failover, "power loss during an election",
+constexpr Condition slow_commits{FaultId::slow_disk};
+constexpr Condition server_pause{FaultId::server_pause};
+constexpr Condition server_partition{FaultId::server_partition};
+constexpr Condition server_restart{FaultId::server_restart};
+constexpr Condition disk_error{FaultId::disk_error};
+constexpr Condition membership_change{FaultId::membership};
+constexpr Condition lost_state{FaultId::state_loss};
+constexpr Condition leader_change{FaultId::failover};
+constexpr Condition overlapping_faults{FaultId::failover, "failover (overlapping faults)"};
+constexpr Condition election_outage{FaultId::failover, "failover (power loss during an election)",
                                     Variation::during_election, Stress::delay};
 
-constexpr Condition client_clock{FaultId::client_clock_jump, "client clock jumps"};
-constexpr Condition server_clock{FaultId::server_clock_jump, "server clock jumps"};
-constexpr Condition clock_drift{FaultId::clock_drift, "clock drift"};
-constexpr Condition slow_leader{FaultId::clock_drift, "a leader with a slow clock",
+constexpr Condition client_clock{FaultId::client_clock_jump};
+constexpr Condition server_clock{FaultId::server_clock_jump};
+constexpr Condition clock_drift{FaultId::clock_drift};
+constexpr Condition slow_leader{FaultId::clock_drift, "clock-drift (a slow leader)",
                                 Variation::slow_leader, Stress::delay};
 
 /// One for each fault that has trials of its own.

@@ -55,8 +55,8 @@ struct ClusterRecipe {
 };
 
 // The summaries of the recipes that replace a dead leader.
-constexpr std::string_view leader_crash_recipe = "a crash of the leader";
-constexpr std::string_view lagging_failover_recipe = "a failover to a lagging follower";
+constexpr std::string_view leader_crash_recipe = "failover (crash of the leader)";
+constexpr std::string_view lagging_failover_recipe = "failover (lagging follower)";
 
 /// The recipes that fit at least one group, with the most productive first.
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts);

@@ -21,11 +21,14 @@ const TestFinding* finding_named(const TestReport& report, std::string_view id) 
   return found == report.findings.end() ? nullptr : &*found;
 }
 
-std::string result_word(const TestReport& report, const std::optional<FaultResult>& result) {
+std::string result_word(const std::optional<FaultResult>& result) {
   if (!result || result->kind == FindingKind::note) return "PASS";
-  if (result->kind == FindingKind::bug) return "BUG";
-  const TestFinding* const finding = finding_named(report, result->id);
-  return finding != nullptr && finding->accepted ? "accepted" : "RISK";
+  return result->kind == FindingKind::bug ? "BUG" : "RISK";
+}
+
+bool is_accepted(const TestReport& report, const std::optional<FaultResult>& result) {
+  const TestFinding* const finding = result ? finding_named(report, result->id) : nullptr;
+  return finding != nullptr && finding->accepted;
 }
 
 /// The margin that the cell of a comparison shows; null if it shows none.
@@ -53,9 +56,10 @@ bool states_work(const std::vector<TestReport>& reports) {
 std::string comparison_cell(const TestReport& report, FaultId fault) {
   const auto result = report.results.find(fault);
   if (result == report.results.end()) return "not tested";
-  std::string word = result_word(report, result->second);
+  std::string word = result_word(result->second);
   if (const Margin* const margin = shown_margin(report, fault))
-    return word + " > " + size_text(*scale_of(name_of(fault)), margin->safe);
+    word += " > " + size_text(*scale_of(name_of(fault)), margin->safe);
+  if (is_accepted(report, result->second)) return word + " (accepted)";
   if (fault == FaultId::client_crash && word == "PASS" && report.blocked_by_crash)
     return "blocks " + format_rounded(*report.blocked_by_crash);
   return word;
@@ -104,7 +108,7 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
   std::string rows;
   for (const auto& [fault, result] : report.results) {
     std::string margin = fault == FaultId::client_crash ? blocked_text(report) : "";
-    const std::string word = result_word(report, result);
+    const std::string word = result_word(result);
     // Real programs get one amount of drift, and a model gets many.
     if (fault == FaultId::clock_drift && !result && report.lease && !report.points.empty())
       margin = "no failure at 100% drift, the most that is tried";
@@ -113,9 +117,11 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
       margin =
           own != nullptr && own->kind == result->kind ? margin_text(*own) : "see " + result->id;
     }
-    rows += labelled(
-        padded(name_of(fault), fault_column) + (word == "RISK" ? style.yellow(word) : word), margin,
-        fault_column + result_column);
+    const bool accepted = is_accepted(report, result);
+    const bool is_open_risk = word == "RISK" && !accepted;
+    rows +=
+        labelled(padded(name_of(fault), fault_column) + (is_open_risk ? style.yellow(word) : word),
+                 accepted ? "accepted; " + margin : margin, fault_column + result_column);
   }
   if (rows.empty()) return "";
   const std::string lease =

@@ -23,7 +23,7 @@ namespace {
 std::string kind_badge(FindingKind kind, bool is_accepted) {
   if (kind == FindingKind::note) return badge(Severity::fine, "NOTE");
   if (kind == FindingKind::bug) return badge(Severity::harm, "BUG");
-  return badge(Severity::warning, is_accepted ? "ACCEPTED RISK" : "RISK");
+  return badge(Severity::warning, is_accepted ? "RISK (accepted)" : "RISK");
 }
 
 std::string test_style() {
@@ -143,9 +143,9 @@ std::string test_page(const TestReport& report, std::span<const Outcome> runs) {
        {"failures", failure_rows(report)},
        {"blocked", blocked_text(report)},
        {"passed", listed(passed)},
-       {"passed_html", badge(Severity::fine, "NO FAILURE")},
+       {"passed_html", badge(Severity::fine, "PASS")},
        {"not_tested", listed(untested_parts_of(report))},
-       {"not_tested_html", inconclusive_badge("NOT TESTED")},
+       {"not_tested_html", inconclusive_badge("UNKNOWN")},
        {"coverage", coverage_text(report)},
        {"endpoints", endpoint_lines(report.endpoints, true)},
        {"warnings", report.warnings}});

@@ -24,12 +24,6 @@ std::string upper(std::string_view word) {
   return text;
 }
 
-std::string label_of_status(TestStatus status, const AnsiStyle& style) {
-  const std::string word = upper(name_of(status));
-  if (status == TestStatus::bug) return style.red(word);
-  return status == TestStatus::pass ? style.green(word) : style.yellow(word);
-}
-
 std::string help_line(const std::string& text) {
   return "help: " + wrapped(printable(text), 6, terminal_columns) + "\n";
 }
@@ -113,7 +107,7 @@ class TestText {
            entries;
   }
 
-  std::string status_label() const { return label_of_status(status_, style_); }
+  std::string status_label() const { return answer_label(status_, options_.colour); }
 
   std::string first_line() const {
     const std::size_t indent = name_of(status_).size() + 2;
@@ -282,13 +276,14 @@ std::string tests_text(const std::vector<TestReport>& reports, const TextOptions
   for (const TestReport& report : reports) {
     const TestStatus status = status_of(report);
     passed += status == TestStatus::pass ? 1 : 0;
-    text += labelled(label_of_status(status, style),
+    text += labelled(answer_label(status, options.colour),
                      fmt::format("{}: {}", report.subject, summary_of(report)), label_width);
   }
   if (options.detail != Detail::headline) text += reproduce_lines(options);
-  return text +
-         fmt::format("{} (exit {}): {} of {} passed\n", label_of_status(status_of(reports), style),
-                     options.exit_code.value_or(0), passed, counted(reports.size(), "target"));
+  return text + fmt::format("{} (exit {}): {} of {} passed\n",
+                            answer_label(status_of(reports), options.colour),
+                            options.exit_code.value_or(0), passed,
+                            counted(reports.size(), "target"));
 }
 
 }  // namespace lockstep::reports

@@ -122,6 +122,17 @@ std::string require_help(const std::string& property, std::string_view only) {
   return labelled("", fmt::format("help: to fail {}{}, add --require {}", only, what, property), 0);
 }
 
+template <class Result>
+std::string headline_with(Result result, std::string_view subject, std::string_view text,
+                          const TextOptions& options) {
+  const std::size_t indent = answer_label(result, false).size() + 2;
+  std::string line = printable(fmt::format("{}: {}", subject, text));
+  if (subject.empty() || indent + columns(line) > terminal_columns) line = printable(text);
+  const std::string label = answer_label(result, options.colour);
+  if (options.detail == Detail::headline) return fmt::format("{}  {}\n", label, line);
+  return labelled(label, line, indent);
+}
+
 }  // namespace
 
 std::string_view name_of(Answer answer) {
@@ -190,14 +201,25 @@ std::string answer_label(Answer answer, bool colour) {
   return style.red("ERROR");
 }
 
+std::string answer_label(TestStatus status, bool colour) {
+  const AnsiStyle style(colour);
+  switch (status) {
+    case TestStatus::bug: return style.red("BUG");
+    case TestStatus::risk: return style.yellow("RISK");
+    case TestStatus::pass: return style.green("PASS");
+    case TestStatus::unknown: break;
+  }
+  return style.yellow("UNKNOWN");
+}
+
 std::string headline(Answer answer, std::string_view subject, std::string_view text,
                      const TextOptions& options) {
-  const std::size_t indent = answer_label(answer, false).size() + 2;
-  std::string line = printable(fmt::format("{}: {}", subject, text));
-  if (subject.empty() || indent + columns(line) > terminal_columns) line = printable(text);
-  const std::string label = answer_label(answer, options.colour);
-  if (options.detail == Detail::headline) return fmt::format("{}  {}\n", label, line);
-  return labelled(label, line, indent);
+  return headline_with(answer, subject, text, options);
+}
+
+std::string headline(TestStatus status, std::string_view subject, std::string_view text,
+                     const TextOptions& options) {
+  return headline_with(status, subject, text, options);
 }
 
 std::string failed_checks(const std::vector<CheckRow>& rows, bool colour, bool compact) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checker/check_result.hpp"
+#include "core/gap.hpp"
 
 namespace lockstep::reports {
 
@@ -75,8 +76,13 @@ std::string_view warning_reason(const std::vector<CheckRow>& rows,
 /// "PASS", "WARN" and so on, in color.
 std::string answer_label(Answer answer, bool colour);
 
+/// "BUG", "RISK", "PASS" or "UNKNOWN", in color.
+std::string answer_label(TestStatus status, bool colour);
+
 /// "FAIL  redlock: text". The subject is left out if the line would be too long with it.
 std::string headline(Answer answer, std::string_view subject, std::string_view text,
+                     const TextOptions& options);
+std::string headline(TestStatus status, std::string_view subject, std::string_view text,
                      const TextOptions& options);
 
 /// The checks that failed or were inconclusive. A compact table only lists their names.

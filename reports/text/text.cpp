@@ -7,6 +7,7 @@
 
 #include "core/events.hpp"
 #include "core/fault_kinds.hpp"
+#include "core/fault_table.hpp"
 #include "core/program_settings.hpp"
 #include "core/resource_alias.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
@@ -29,16 +30,21 @@ std::string in_one_line(std::string paragraph) {
   return paragraph;
 }
 
-std::string faults_text(const Scenario& scenario) {
-  if (scenario.faults.empty()) return "no faults";
-  std::vector<std::string> kinds;
-  for (const Fault& fault : scenario.faults) {
-    if (std::ranges::find(kinds, fault.kind) == kinds.end()) kinds.push_back(fault.kind);
+std::string faults_text(const std::vector<Fault>& faults, const Outcome& outcome) {
+  if (faults.empty()) return "no faults";
+  const std::vector<std::string>& clients = outcome.record.processes;
+  std::vector<std::string> names;
+  for (const Fault& fault : faults) {
+    const bool hits_client = std::ranges::any_of(fault.targets, [&](const std::string& target) {
+      return target == "self" || target.starts_with("client-") ||
+             std::ranges::count(clients, target) > 0;
+    });
+    const std::string name(name_of_kind(fault.kind, hits_client));
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
-  return fmt::format("{} ({})", counted(scenario.faults.size(), "fault"), listed(kinds));
+  return fmt::format("{} ({})", counted(faults.size(), "fault"), listed(names));
 }
 
-/// A fault that was never injected has tested nothing.
 /// A disk error that no call got has tested nothing.
 bool has_had_effect(const FaultSpan& fault, const Record& record) {
   if (fault.kind != FaultKindId::disk_error || !record.events) return true;
@@ -46,16 +52,17 @@ bool has_had_effect(const FaultSpan& fault, const Record& record) {
   return calls.lower_bound(fault.from) != calls.upper_bound(fault.to);
 }
 
+/// A fault that was never injected has tested nothing.
 std::string injected_faults_text(const Outcome& outcome) {
-  Scenario injected;
+  std::vector<Fault> injected;
   for (std::size_t i = 0; i < outcome.scenario.faults.size(); ++i) {
     const auto is_tested = [&](const FaultSpan& span) {
       return span.fault == i && has_had_effect(span, outcome.record);
     };
     if (std::ranges::none_of(outcome.record.faults, is_tested)) continue;
-    injected.faults.push_back(outcome.scenario.faults[i]);
+    injected.push_back(outcome.scenario.faults[i]);
   }
-  return faults_text(injected);
+  return faults_text(injected, outcome);
 }
 
 std::string clients_text(const Scenario& scenario) {
@@ -109,7 +116,10 @@ class RunText {
         diagnosis_(diagnose(outcome)) {}
 
   std::string first_line() const {
-    return headline(answer_, subject_of(outcome_.scenario), result(), options_);
+    const std::string subject = subject_of(outcome_.scenario);
+    if (notes_.status && diagnosis_)
+      return headline(*notes_.status, subject, diagnosis_->result, options_);
+    return headline(answer_, subject, result(), options_);
   }
 
   std::string brief_text() const {
@@ -206,6 +216,7 @@ class RunText {
   }
 
   std::string full_checks() const {
+    if (notes_.status && !notes_.lists_checks) return "";
     const auto is_like_first = [&](const Verdict& verdict) {
       return verdict.status == Status::unknown &&
              verdict.explanation == outcome_.verdicts.front().explanation;
@@ -271,7 +282,7 @@ class RunText {
            field("Resource",
                  fmt::format("{} ({}): {}", alias_of(scenario.resource), name_of(scenario.resource),
                              meaning_of(scenario.resource))) +
-           field("Faults", faults_text(scenario)) +
+           field("Faults", faults_text(scenario.faults, outcome_)) +
            field("Run", fmt::format("{} s simulated, {}, {}, {}",
                                     to_text(WorldTime(outcome_.stats.simulated)),
                                     counted(outcome_.stats.events, "event"),
@@ -287,7 +298,15 @@ class RunText {
     return warnings(outcome_, false);
   }
 
+  std::string ending_with(TestStatus status) const {
+    return fmt::format(
+        "{}{}; seed {}\n", answer_label(status, colour()),
+        notes_.has_saved_status ? " when it was saved, and the run still fails" : " in this run",
+        outcome_.scenario.seed);
+  }
+
   std::string ending(bool with_hint) const {
+    if (notes_.status) return ending_with(*notes_.status);
     std::string out;
     if (!notes_.note.empty()) out += labelled("", "note: " + notes_.note, 0);
     out += exit_code_help(answer_, rows_, notes_.required, options_);

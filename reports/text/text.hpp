@@ -1,6 +1,7 @@
 #pragma once
 // The result of one run on the terminal.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct RunNotes {
   std::string appendix{};               // complete lines for the full output
   std::string fixed_bug{};              // for a fixed scenario: the bug of the original
   std::string applied_fix{};            // and what this version does differently
+  std::optional<TestStatus> status{};   // replaces the result of the properties
+  bool has_saved_status = false;        // It is that of a finding, which may be outdated.
+  bool lists_checks = true;             // in the full output, even if the run has a status
 };
 
 /// The overall result. A required property that did not pass or fail makes it `unknown`.

@@ -110,7 +110,8 @@ TEST_P(Commands, RunAsDocumented) {
       // It needs the published libraries, so tests/cli/libraries/ runs it.
       EXPECT_EQ(check_lockstep_usage(step.command), "");
     } else if (!needs_other_machines(step.command)) {
-      const Said result = runner.run(limit_runs(step.command));
+      const Said result =
+          runner.run(limit_runs(with_files ? with_released_detail(step.command) : step.command));
       const std::string announced = "exit code " + std::to_string(result.code);
       ASSERT_TRUE(is_acceptable_exit(step.command, result.code) ||
                   step.command.find(announced) != std::string::npos)

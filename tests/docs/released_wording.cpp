@@ -35,4 +35,8 @@ std::vector<std::string> in_current_wording(const std::vector<std::string>& line
   return translated;
 }
 
+std::string with_released_detail(const std::string& command) {
+  return std::regex_replace(command, std::regex("^lockstep explain "), "lockstep explain -v ");
+}
+
 }  // namespace lockstep::pages

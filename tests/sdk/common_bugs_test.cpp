@@ -64,8 +64,8 @@ TEST(Damage, ThatOutlastsItsFaultIsReportedWithEachLaterViolation) {
 
 TEST(Sweep, ListsTestedAndUntestedFaults) {
   const Said said = with_plugin("common_bugs", "sweep", "no-slip -v --runs 50");
-  EXPECT_THAT(said.text, testing::ContainsRegex("\nTested [^\n]*client pauses"));
-  EXPECT_THAT(said.text, HasSubstr("Not tested  server state loss"));
+  EXPECT_THAT(said.text, testing::ContainsRegex("\nTested [^\n]*pause"));
+  EXPECT_THAT(said.text, HasSubstr("Not tested  state-loss"));
 }
 
 TEST(Sweep, WarnsThatShortWorkNeverNeedsARenewal) {

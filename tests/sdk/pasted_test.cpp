@@ -12,7 +12,6 @@ namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
-using testing::ContainsRegex;
 using testing::HasSubstr;
 
 /// Everything is typed in a folder of its own, where `lockstep` is found by its name.
@@ -62,6 +61,13 @@ class Pasted : public testing::Test {
   fs::path folder_;
 };
 
+/// `run` lists the failed property, and `replay` of a saved run exits with 0 if it repeats.
+void expect_two_holders(const Said& seen) {
+  const bool was_compared = seen.text.find("reproduced: digest") != std::string::npos;
+  EXPECT_EQ(seen.code, was_compared ? 0 : 1) << seen.text;
+  EXPECT_THAT(seen.text, HasSubstr("two clients thought they held the lock"));
+}
+
 class PastedOf : public Pasted, public testing::WithParamInterface<std::string> {};
 
 TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
@@ -69,12 +75,8 @@ TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
       "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 --strategy " + GetParam();
   const Said swept = type(sweep + " --junit junit.xml");
   EXPECT_EQ(swept.code, 1) << swept.text;
-  const Said first = type(after("Reproduce  ", swept.text));
-  EXPECT_EQ(first.code, 1) << first.text;
-  EXPECT_THAT(first.text, ContainsRegex("FAIL +belief-exclusion"));
-  const Said of_one = type(command_in(content("junit.xml"), "belief-exclusion"));
-  EXPECT_EQ(of_one.code, 1) << of_one.text;
-  EXPECT_THAT(of_one.text, ContainsRegex("FAIL +belief-exclusion"));
+  expect_two_holders(type(after("Reproduce  ", swept.text)));
+  expect_two_holders(type(command_in(content("junit.xml"), "belief-exclusion")));
 }
 
 TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
@@ -85,9 +87,7 @@ TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
   EXPECT_EQ(swept.code, 1) << swept.text;
   for (const std::string& command :
        {after("Reproduce  ", swept.text), command_in(content("junit.xml"), "belief-exclusion")}) {
-    const Said seen = type(command);
-    EXPECT_EQ(seen.code, 1) << command << "\n" << seen.text;
-    EXPECT_THAT(seen.text, ContainsRegex("FAIL +belief-exclusion")) << command;
+    expect_two_holders(type(command));
   }
   EXPECT_FALSE(exists("out"));
 }
@@ -102,9 +102,7 @@ TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
       "lockstep sweep redis-setpx --faults gc-pause -d 20s --runs 24 "
       "--strategy targeted --shard 2/2");
   EXPECT_EQ(swept.code, 1) << swept.text;
-  const Said seen = type(after("Reproduce  ", swept.text));
-  EXPECT_EQ(seen.code, 1) << seen.text;
-  EXPECT_THAT(seen.text, ContainsRegex("FAIL +belief-exclusion"));
+  expect_two_holders(type(after("Reproduce  ", swept.text)));
 }
 
 TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
@@ -114,9 +112,7 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   EXPECT_EQ(told.code, 0) << told.text;
   const Said small = type(after("Shrink     ", told.text));
   EXPECT_EQ(small.code, 0) << small.text;
-  const Said one = type(after("Reproduce  ", told.text));
-  EXPECT_EQ(one.code, 1) << one.text;
-  EXPECT_THAT(one.text, ContainsRegex("FAIL +belief-exclusion"));
+  expect_two_holders(type(after("Reproduce  ", told.text)));
   EXPECT_FALSE(exists("PWNED"));
   for (const char* label : {"Shrink     ", "Reproduce  "}) {
     EXPECT_THAT(after(label, told.text), testing::StartsWith("lockstep campaign " + name));
@@ -125,9 +121,7 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
 
 TEST_F(Pasted, ARunIsReplayedFromAFolderOfTwoWords) {
   const Said run = type("lockstep run redis-setpx --faults gc-pause -o 'my run'");
-  const Said told = type(after("Reproduce  ", run.text));
-  EXPECT_EQ(told.code, run.code) << run.text << told.text;
-  EXPECT_EQ(type(after("Reproduce  ", told.text)).code, 0) << told.text;
+  expect_two_holders(type(after("Reproduce  ", run.text)));
 }
 
 TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
@@ -163,7 +157,7 @@ TEST_F(Pasted, SLOW_CiTellsWhereToLook) {
       "\"redis-setpx\", \"faults\": [\"gc-pause\", \"crash\"], \"runs\": 8, \"expect\": "
       "\"safe\"}]}' > 'my checks/lockstep.json'; lockstep ci 'my checks/lockstep.json' -q");
   EXPECT_EQ(checked.code, 1) << checked.text;
-  const std::string command = "lockstep explain" + after("lockstep explain", checked.text);
+  const std::string command = "lockstep replay" + after("lockstep replay", checked.text);
   EXPECT_THAT(command, HasSubstr("'my checks/corpus/"));
   EXPECT_EQ(type(command).code, 1) << command;
 }

@@ -82,13 +82,12 @@ TEST(PlugIn, ARunIsKeptReplayedAndExplained) {
   std::filesystem::remove_all(folder);
   const std::string seed = std::string("my-lock --swarm --seed 1 --expect violation") + pauses;
   const Said ran = with_plugin("template_redis", "run", seed + "-o " + folder.string());
-  EXPECT_THAT(ran.text, testing::ContainsRegex("lockstep explain[ \\\n]+--plugin"));
+  EXPECT_THAT(ran.text, testing::ContainsRegex("lockstep replay[ \\\n]+--plugin"));
   EXPECT_TRUE(std::filesystem::exists(folder / "timeline.html"));
   EXPECT_THAT(with_plugin("template_redis", "replay", folder.string()).text,
               HasSubstr("reproduced: digest"));
   const Said told = with_plugin("template_redis", "explain", folder.string());
-  EXPECT_THAT(told.text, HasSubstr("belief-exclusion"));
-  EXPECT_THAT(told.text, testing::ContainsRegex("lockstep replay[ \\\n]+--plugin"));
+  EXPECT_THAT(told.text, HasSubstr("BUG  my-lock: "));
   std::filesystem::remove_all(folder);
 }
 
@@ -347,7 +346,7 @@ TEST(Ci, SLOW_APluginsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   const Said again = with_plugin("template_redis", "ci", file);
   EXPECT_THAT(again.text, testing::StartsWith("FAIL     known-bug/belief-exclusion-seed-"));
   EXPECT_THAT(again.text, HasSubstr("is violated again"));
-  EXPECT_THAT(again.text, HasSubstr("lockstep explain --plugin"));
+  EXPECT_THAT(again.text, HasSubstr("lockstep replay --plugin"));
   std::filesystem::remove_all(folder);
 }
 

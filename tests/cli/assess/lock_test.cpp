@@ -103,8 +103,8 @@ TEST_F(TestCommand, ALockWithoutALeaseToleratesPauses) {
 
 TEST_F(TestCommand, OnlyFaultsThatCouldApplyAreListedAsNotTested) {
   const Words untested = run_json({"test", "pg-xact", "--quick"}).at("not_tested");
-  EXPECT_THAT(untested, testing::IsSupersetOf({"failed SQL statements", "server pauses"}));
-  EXPECT_THAT(untested, Each(Not(testing::AnyOf("Redis errors", "membership changes"))));
+  EXPECT_THAT(untested, testing::IsSupersetOf({"sql-error", "server-pause"}));
+  EXPECT_THAT(untested, Each(Not(testing::AnyOf("redis-error", "membership"))));
 }
 
 TEST_F(TestCommand, SLOW_TheBugWithTheSimplestFailureComesFirst) {

@@ -22,7 +22,7 @@ TEST_F(TestOptions, SLOW_FaultsLimitWhatIsTriedAndReported) {
   const auto result = run_json({"test", "redis-setpx", "--quick", "--faults", "client-crash"});
   EXPECT_EQ(result.at("status"), "pass") << result.dump(2);
   const std::vector<std::string> tested = result.at("tested");
-  EXPECT_THAT(tested, testing::AllOf(Contains("client crashes"), Not(Contains("client pauses"))));
+  EXPECT_THAT(tested, testing::AllOf(Contains("client-crash"), Not(Contains("pause"))));
   const auto paused = run_json({"test", "redis-setpx", "--quick", "--faults", "gc-pause"});
   EXPECT_THAT(field_of_each(paused.at("findings"), "id"), ElementsAre("pause"));
 }

@@ -82,7 +82,7 @@ TEST_F(TestOfProgram, SLOW_ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   EXPECT_EQ(result.at("findings").at(0).at("id"), "pause");
   EXPECT_EQ(result.at("lease_ms"), 4000);
   EXPECT_NEAR(result.at("findings").at(0).at("margin").at("safe").get<double>(), 3.5e9, 0.35e9);
-  EXPECT_THAT(result.at("tested").get<std::vector<std::string>>(), Contains("clock drift"));
+  EXPECT_THAT(result.at("tested").get<std::vector<std::string>>(), Contains("clock-drift"));
 }
 
 TEST_F(TestOfProgram, ACheckBeforeTheSetIsABugWithoutFaults) {

@@ -41,7 +41,7 @@ TEST_F(Ci, WhatBreaksAsExpectedIsMet) {
 TEST_F(Ci, ANewFailureGoesIntoTheCorpusAndIsReplayedFirst) {
   const Ran first = lockstep_with({"ci", checks(check("pause", "safe")), "-q"});
   EXPECT_EQ(first.code, ExitCode::violation) << first.out << first.err;
-  EXPECT_THAT(first.out, HasSubstr("lockstep explain " + path("corpus/pause/belief-exclusion")));
+  EXPECT_THAT(first.out, HasSubstr("lockstep replay " + path("corpus/pause/belief-exclusion")));
   const std::vector<std::string> saved = names("corpus/pause");
   ASSERT_FALSE(saved.empty());
   EXPECT_EQ(

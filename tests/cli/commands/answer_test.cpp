@@ -37,7 +37,7 @@ class AnswerFirst : public ScratchFolder {
     EXPECT_LE(lines.size(), 25U) << ran.out;
     for (const std::string& line : lines) EXPECT_LE(reports::columns(line), 80U) << line;
     const std::string status = split_at(lines.front(), "  ").front();
-    EXPECT_THAT(status, testing::AnyOf("PASS", "WARN", "FAIL", "UNKNOWN"));
+    EXPECT_THAT(status, testing::AnyOf("PASS", "WARN", "FAIL", "RISK", "UNKNOWN"));
     EXPECT_THAT(lines.back(), StartsWith(status + " "));
     EXPECT_THAT(lines.back(), HasSubstr("(exit " + std::to_string(static_cast<int>(ran.code))));
   }

@@ -20,8 +20,8 @@ SHELLS = {
 CASES = {
     "swe\t": "sweep",
     "run --swa\t": "--swarm",
-    "run redlock --faults gc\t": "gc-pause",
-    "run redlock --faults=crash,gc\t": "--faults=crash,gc-pause",
+    "run redlock --faults packet\t": "packet-loss",
+    "run redlock --faults=pause,packet\t": "--faults=pause,packet-loss",
     "--color never sweep -r fence-a\t": "fence-all",
     "run redlock --workload inv\t": "inventory",
     "run --seed 1 gcs\t": "gcs-lock",

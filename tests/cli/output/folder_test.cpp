@@ -132,7 +132,7 @@ TEST_F(NewProject, IsSaidToBeRunAsALockOnlyWhereItIsOne) {
     EXPECT_EQ(lockstep_with({"new", what, "mine", "-o", path(what), "-q"}).code, ExitCode::met);
     return content(path(what + "/CMakeLists.txt"));
   };
-  EXPECT_THAT(build_file_of("lock"), HasSubstr("lockstep run --plugin build/libmine.so mine\n"));
+  EXPECT_THAT(build_file_of("lock"), HasSubstr("lockstep test --plugin build/libmine.so mine\n"));
   std::string commands;
   for (const std::string what : {"fault", "workload", "model"}) {
     for (const std::string& line : split_at(build_file_of(what), "\n")) {

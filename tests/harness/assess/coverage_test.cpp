@@ -22,7 +22,7 @@ TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {
                    .attempts = {{.main = {}, .condition = conditions::short_pause}}};
   Findings findings;
   findings.add(pair, {.symptom = Symptom{FindingKind::risk, "pause", "no-lost-update"}});
-  EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pauses between commands")));
+  EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pause (between commands)")));
 }
 
 Trial with_pause_for_rival(const Condition& condition) {

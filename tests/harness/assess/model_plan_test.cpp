@@ -43,7 +43,7 @@ TEST(ModelPlan, ASelectedFaultIsInjectedAndNoOther) {
 }
 
 TEST(ModelPlan, AFaultThatNeedsASecondOneIsListedUnlessBothAreSelected) {
-  const std::string pair = "clock drift together with partitions";
+  const std::string pair = "clock-drift together with partition";
   NarrowedPlan one = model_plan_with("raft-lock", {FaultId::clock_drift});
   kinds_injected(one, FaultId::clock_drift, 2);
   EXPECT_THAT(one.left_out(), testing::Contains(pair));

@@ -203,7 +203,7 @@ while True:
   file("app/lockstep.toml",
        text.substr(0, text.rfind("command")) + "command = '/usr/bin/python3 -S client.py'\n");
   EXPECT_THAT(said_by({"test", app, "--faults", "partition", "--findings", "none", "--json"}),
-              HasSubstr("\"partitions\""));
+              HasSubstr("\"partition\""));
 }
 
 TEST_F(DeeperClusterFaults, SLOW_ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
@@ -215,7 +215,7 @@ TEST_F(DeeperClusterFaults, SLOW_ALongerSearchHasTheSameResultWithAnyNumberOfThr
     return text.substr(0, text.rfind(" runs"));
   };
   const std::string result = result_with("1");
-  EXPECT_THAT(result, HasSubstr("a crash of the leader"));
+  EXPECT_THAT(result, HasSubstr("failover (crash of the leader)"));
   EXPECT_EQ(result_with("2"), result);
 }
 

@@ -38,7 +38,7 @@ class StatusEvidence : public Deployments {
 TEST_F(StatusEvidence, ASingleSenderCannotPass) {
   EXPECT_THAT(result(app(races, "concurrency = 1\n" + none_lost), "pause"),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("no two requests"),
-                    HasSubstr("Not tested pauses between commands")));
+                    HasSubstr("Not tested pause (between commands)")));
 }
 
 TEST_F(StatusEvidence, SLOW_AViewChangesOnlyIfItsTableIsCommitted) {
@@ -81,7 +81,7 @@ TEST_F(StatusEvidence, SLOW_WorkThatIsStillQueuedIsNoDamage) {
       result(
           app("import threading\ndef handle(n): threading.Timer(.6, call, ['INCR', 'sum']).start()",
               none_lost)),
-      AllOf(StartsWith("PASS"), HasSubstr("starts, checks between requests")));
+      AllOf(StartsWith("PASS"), HasSubstr("contention (checks between requests)")));
 }
 
 TEST_F(StatusEvidence, SLOW_DamageThatALaterRequestRepairsIsFound) {

@@ -67,7 +67,7 @@ steps = [{ post = "/carts", body = '{"n": {n}}', capture.cart = "header:Location
 )toml" + charged_once);
   EXPECT_THAT(
       said_by({"test", app, "--dry-run"}),
-      AllOf(StartsWith("READY"), HasSubstr("succeeded, 0 failed, 0 unknown"),
+      AllOf(StartsWith("Dry run: the programs ran"), HasSubstr("succeeded, 0 failed, 0 unknown"),
             HasSubstr("3 x POST /login -> 302"), HasSubstr("payments-1: POST /charges -> 200"),
             HasSubstr("\"once\" holds"), HasSubstr("Full test at least")));
 }
@@ -76,7 +76,8 @@ TEST_F(Traffic, SLOW_ADryRunWithoutAnInvariantAnnouncesTheComparisonWithSerialOr
   const std::string app = serve(payments, "def handle(request, body): return charge('one')",
                                 "[[load]]\npost = \"/\"\n");
   EXPECT_THAT(said_by({"test", app, "--dry-run"}),
-              AllOf(StartsWith("READY"), HasSubstr("are compared with their serial orders")));
+              AllOf(StartsWith("Dry run: the programs ran"),
+                    HasSubstr("are compared with their serial orders")));
 }
 
 TEST_F(Traffic, SLOW_ASetupThatNeverSucceedsIsUnknownAndPointsToTheDryRun) {

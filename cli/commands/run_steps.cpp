@@ -1,0 +1,125 @@
+#include "cli/commands/run_steps.hpp"
+
+#include <fmt/core.h>
+
+#include <filesystem>
+
+#include "cli/input/finding_files.hpp"
+#include "cli/input/saved_scenarios.hpp"
+#include "cli/output/explained_run.hpp"
+#include "cli/output/exports.hpp"
+#include "cli/output/run_files.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/scenario/saved_outcome.hpp"
+#include "harness/assess/status/run_status.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
+#include "reports/export/outcome_json.hpp"
+#include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+/// The last steps of the trace before the violation that the diagnosis explains.
+std::string steps_before(const Outcome& outcome) {
+  const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  if (!diagnosis) return "";
+  const Verdict* first = &outcome.verdicts[diagnosis->verdict];
+  if (!first->at) return "";
+  const std::vector<TraceEntry>& entries = outcome.trace.entries;
+  WorldTime until = *first->at;
+  // An invariant is checked at the end of the run, long after the race that broke it.
+  for (const reports::StoryStep& step : diagnosis->evidence) {
+    if (first->property == "invariants" && !step.mark.empty()) until = step.at;
+  }
+  std::size_t end = 0;
+  while (end < entries.size() && entries[end].at <= until) ++end;
+  constexpr std::size_t shown = 24;
+  const std::size_t begin = end > shown ? end - shown : 0;
+  std::string text = fmt::format("The last {} steps before the failure\n", end - begin);
+  for (std::size_t i = begin; i < end; ++i) {
+    const TraceEntry& entry = entries[i];
+    const std::string who =
+        entry.node < outcome.trace.nodes.size() ? outcome.trace.nodes[entry.node] : "?";
+    const bool between = entry.peer != entry.node && entry.peer < outcome.trace.nodes.size();
+    text += fmt::format("  {:>10}  {:<10} {:<8} {}{}\n", to_text(entry.at), who,
+                        name_of(entry.kind), reports::printable(entry.text),
+                        between ? "  (" + outcome.trace.nodes[entry.peer] + ")" : "");
+  }
+  return text;
+}
+
+/// A run that was saved as cut short is shown as far as it went. A scenario alone has no bounds.
+Bounds bounds_of_folder(const std::filesystem::path& run) {
+  const FileResult<std::string> content = read_file((run / "outcome.json").string());
+  if (!content) return {};
+  const FileResult<SavedOutcome> saved = read_saved_outcome(*content);
+  return {.events = saved ? saved->event_limit : 0};
+}
+
+/// A finding keeps the status that its test gave it.
+void add_status(const SavedRun& saved, const Outcome& outcome, reports::RunNotes& notes) {
+  const reports::Answer answer = reports::answer_of(outcome, {});
+  if (answer != reports::Answer::fail && answer != reports::Answer::warn) return;
+  if (!is_finding(saved.scenario_path)) {
+    notes.status = assess::status_of_model_run(outcome);
+  } else if (const Checked<FindingNotes> finding = read_finding_notes(saved.scenario_path)) {
+    notes.status = finding->is_bug ? TestStatus::bug : TestStatus::risk;
+    notes.has_saved_status = true;
+  }
+}
+
+void print_steps(const ExplainRequest& request, const SavedRun& saved, const Outcome& outcome,
+                 const VerbContext& context) {
+  reports::TextOptions text = text_options(context, true);
+  if (is_finding(saved.scenario_path)) {
+    const bool is_directory = saved.scenario_path.ends_with("/scenario.toml");
+    text.reproduce = context.command("test", is_directory ? saved.folder : saved.scenario_path);
+  }
+  if (!request.output.empty()) text.report = path_in(request.output, "timeline.html");
+  reports::RunNotes notes{.appendix = steps_before(outcome), .lists_checks = context.verbose};
+  if (const NamedScenario* bug = known_bug_of(saved.scenario)) notes.background = bug->about.story;
+  add_status(saved, outcome, notes);
+  context.terminal.out << reports::tell(outcome, text, notes);
+}
+
+}  // namespace
+
+bool is_built_in_scenario(const std::string& run) {
+  std::error_code absent;
+  return !std::filesystem::exists(run, absent) && find_named_scenario(run) != nullptr;
+}
+
+Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, bool prints,
+                             const VerbContext& context) {
+  const bool keep = !request.output.empty();
+  if (keep) {
+    if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
+  }
+  const auto exports = exports_of(request.exports, Told::run, request.output);
+  if (!exports) return complain(exports.error());
+  const NamedScenario* const named =
+      is_built_in_scenario(request.run) ? find_named_scenario(request.run) : nullptr;
+  const TimedOutcome timed = explained_run(saved.scenario, named, bounds_of_folder(request.run));
+  Terminal& terminal = context.terminal;
+  const auto exported = write_exports(*exports, timed.outcome);
+  if (!exported) return complain(exported.error());
+  if (keep) {
+    auto files = files_of(timed.outcome, timed.wall);
+    files.insert(files.end(), exported->begin(), exported->end());
+    const auto kept = write_output(request.output, files, terminal);
+    if (!kept) return complain(kept.error());
+    if (context.json && !terminal.quiet) {
+      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    }
+  }
+  if (prints && context.json) {
+    context.set_status(name_of(reports::answer_of(timed.outcome, {})));
+    terminal.out << reports::outcome_json(timed.outcome, timed.wall);
+  } else if (prints) {
+    print_steps(request, saved, timed.outcome, context);
+  }
+  return code_of(timed.outcome, false);
+}
+
+}  // namespace lockstep

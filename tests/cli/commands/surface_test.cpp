@@ -1,0 +1,69 @@
+// Users meet one command for each task, one name for each fault, and four statuses.
+#include <gmock/gmock.h>
+
+#include <nlohmann/json.hpp>
+
+#include "cli/grammar/command.hpp"
+#include "harness/assess/conditions.hpp"
+#include "tests/cli/driver.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+class Surface : public ScratchFolder {};
+
+TEST_F(Surface, TheHelpOfAnOlderCommandNamesACurrentOne) {
+  ASSERT_FALSE(grammar::replaced_commands().empty());
+  for (const grammar::Command& command : grammar::replaced_commands()) {
+    EXPECT_THAT(lockstep_with({"help", command.name}).out, HasSubstr(command.replacement));
+    const std::string words = command.replacement.substr(command.replacement.find(' ') + 1);
+    const grammar::Command* const current = grammar::find_command(words.substr(0, words.find(' ')));
+    ASSERT_NE(current, nullptr) << command.name;
+    EXPECT_EQ(current->replacement, "");
+  }
+}
+
+TEST_F(Surface, EachFaultIsListedAndReportedUnderItsName) {
+  const std::string listed = lockstep_with({"list", "faults"}).out;
+  for (const FaultType& fault : fault_table)
+    EXPECT_THAT(listed, HasSubstr("  " + std::string(fault.name) + ' '));
+  for (const assess::Condition& condition : assess::conditions::of_each_fault)
+    EXPECT_EQ(condition.summary, name_of(condition.id));
+}
+
+TEST_F(Surface, AKindIsStillFoundByItsName) {
+  EXPECT_THAT(lockstep_with({"list", "faults", "gc-pause"}).out, StartsWith("gc-pause\n"));
+  EXPECT_THAT(lockstep_with({"list", "faults", "pause"}).out, StartsWith("pause\n"));
+}
+
+TEST_F(Surface, AReplayOfAScenarioHasTheStatusOfItsTest) {
+  for (const auto& [scenario, status] : {std::pair{"get-then-del", "BUG  "},
+                                         {"write-after-pause", "RISK  "},
+                                         {"write-after-pause-fixed", "PASS  "}}) {
+    EXPECT_THAT(lockstep_with({"test", scenario, "--faults", "saved"}).out, StartsWith(status));
+    EXPECT_THAT(lockstep_with({"replay", scenario}).out, StartsWith(status));
+  }
+}
+
+TEST_F(Surface, AReplayOfAFindingHasItsSavedStatus) {
+  lockstep_with({"test", "redis-setnx", "--quick", "-o", path("bug")});
+  lockstep_with({"test", "redis-setpx", "--quick", "--faults", "pause", "-o", path("risk")});
+  EXPECT_THAT(lockstep_with({"replay", path("bug")}).out, StartsWith("BUG  "));
+  EXPECT_THAT(lockstep_with({"replay", path("risk")}).out, StartsWith("RISK  "));
+}
+
+TEST_F(Surface, AReplayComparesASavedRunAndWritesItsTimelineAndExports) {
+  lockstep_with({"run", "write-after-pause", "-o", path("run")});
+  const Ran ran = lockstep_with({"replay", path("run"), "--json", "-o", path("again"), "--export",
+                                 "edn=" + path("history.edn")});
+  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  EXPECT_EQ(nlohmann::json::parse(ran.out).at("same"), true);
+  EXPECT_EQ(content(path("again/history.jsonl")), content(path("run/history.jsonl")));
+  EXPECT_THAT(content(path("history.edn")), HasSubstr(":acquire"));
+}
+
+}  // namespace
+}  // namespace lockstep
