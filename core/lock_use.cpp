@@ -169,8 +169,9 @@ std::string text_of(const LockUses& uses) {
     if (!text.empty()) text += '\n';
     for (const std::uint32_t hash : use.attempts) {
       std::array<char, 8> digits{};
-      text.append(digits.data(),
-                  std::to_chars(digits.begin(), digits.end(), hash, hexadecimal).ptr);
+      text.append(
+          digits.data(),
+          std::to_chars(digits.data(), digits.data() + digits.size(), hash, hexadecimal).ptr);
       text += ',';
     }
     if (!use.attempts.empty()) text.pop_back();
@@ -189,7 +190,9 @@ LockUses lock_uses_in(std::string_view text) {
     LockUse& use = uses[std::string(line.substr(space + 1))];
     for (const auto digits : std::views::split(line.substr(0, space), ',')) {
       std::uint32_t hash = 0;
-      if (std::from_chars(digits.begin(), digits.end(), hash, hexadecimal).ec == std::errc())
+      const std::string_view text_of_hash(digits.begin(), digits.end());
+      const char* const first = text_of_hash.data();
+      if (std::from_chars(first, first + text_of_hash.size(), hash, hexadecimal).ec == std::errc())
         use.attempts.insert(hash);
     }
   }
