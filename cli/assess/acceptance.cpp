@@ -71,9 +71,23 @@ Checked<void> rely_on_margin(TestJob& job, const std::string& word, const std::s
   return {};
 }
 
+/// The option was split at each comma, but the entry of a race has commas between its tables.
+std::vector<std::string> with_whole_entries(const std::vector<std::string>& words) {
+  std::vector<std::string> whole;
+  for (const std::string& word : words) {
+    if (word.starts_with(' ') && !whole.empty() && !accepted_data_in(whole.back()).empty()) {
+      whole.back() += ',' + word;
+    } else {
+      whole.push_back(word);
+    }
+  }
+  return whole;
+}
+
 }  // namespace
 
 Checked<void> accept_typed_risks(TestJob& job) {
+  job.request.accepted = with_whole_entries(job.request.accepted);
   for (std::string& word : job.request.accepted) {
     const std::size_t sign = accepted_data_in(word).empty() ? word.find('=') : std::string::npos;
     const std::string typed = std::exchange(word, word.substr(0, sign));

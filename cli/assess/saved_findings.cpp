@@ -244,7 +244,8 @@ std::optional<TestJob> job_for_retired_finding(TestJob job, const reports::TestR
   }
   job.selection.risks.insert(FaultId::contention);
   job.warnings.push_back(
-      "the statement of this finding is gone, so its fault was tried wherever it applies today");
+      "the saved run no longer fails, because its statement is gone. Its fault was tried "
+      "wherever it applies today");
   return job;
 }
 

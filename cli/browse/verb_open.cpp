@@ -3,6 +3,7 @@
 
 #include "cli/browse/browser.hpp"
 #include "cli/browse/folder_server.hpp"
+#include "cli/input/finding_files.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 
@@ -29,6 +30,10 @@ Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context) {
                      request.folder,
                      {},
                      "save results with -o first, for example 'lockstep test redlock -o out'"});
+  }
+  if (is_finding(request.folder) && !context.terminal.quiet) {
+    context.terminal.err << "note: a saved finding has no page. To make one, run: "
+                         << context.command("test", request.folder) << " -o out\n";
   }
   Checked<FolderServer> server =
       FolderServer::listen(request.folder, static_cast<std::uint16_t>(request.port));

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "cli/input/checkout.hpp"
 #include "cli/input/finding_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/output/explained_run.hpp"
@@ -69,18 +70,48 @@ void add_status(const SavedRun& saved, const Outcome& outcome, reports::RunNotes
   }
 }
 
-void print_steps(const ExplainRequest& request, const SavedRun& saved, const Outcome& outcome,
-                 const VerbContext& context) {
+std::string path_of_finding(const SavedRun& saved) {
+  return saved.scenario_path.ends_with("/scenario.toml") ? saved.folder : saved.scenario_path;
+}
+
+bool is_race(const SavedRun& saved) {
+  return is_finding(saved.scenario_path) &&
+         read_finding_notes(saved.scenario_path).value_or(FindingNotes()).id ==
+             not_serializable_risk;
+}
+
+/// One run cannot show a race, because only the runs of its serial orders say what is wrong.
+Checked<ExitCode> print_race(const SavedRun& saved, VerbContext context) {
+  TestRequest test;
+  test.targets = {path_of_finding(saved)};
+  test.verbose = context.verbose = true;
+  return test_lock(test, context);
+}
+
+ExitCode print_steps(const ExplainRequest& request, const SavedRun& saved, const Outcome& outcome,
+                     StepsUse use, const VerbContext& context) {
   reports::TextOptions text = text_options(context, true);
-  if (is_finding(saved.scenario_path)) {
-    const bool is_directory = saved.scenario_path.ends_with("/scenario.toml");
-    text.reproduce = context.command("test", is_directory ? saved.folder : saved.scenario_path);
-  }
+  const bool is_of_finding = is_finding(saved.scenario_path);
+  if (is_of_finding) text.reproduce = context.command("test", path_of_finding(saved));
   if (!request.output.empty()) text.report = path_in(request.output, "timeline.html");
   reports::RunNotes notes{.appendix = steps_before(outcome), .lists_checks = context.verbose};
   if (const NamedScenario* bug = known_bug_of(saved.scenario)) notes.background = bug->about.story;
   add_status(saved, outcome, notes);
+  ExitCode code = code_of(outcome, false);
+  if (notes.status && use == StepsUse::by_status && !is_of_finding) {
+    code = notes.status == TestStatus::pass ? ExitCode::met : ExitCode::violation;
+  } else if (notes.status == TestStatus::pass && code != ExitCode::met) {
+    notes.status.reset();  // The failed guarantee explains the exit code.
+  }
   context.terminal.out << reports::tell(outcome, text, notes);
+  return code;
+}
+
+SavedRun as_saved_run(const NamedScenario& named) {
+  SavedRun saved;
+  saved.scenario = named.scenario;
+  saved.scenario_path = named.name;
+  return saved;
 }
 
 }  // namespace
@@ -90,9 +121,11 @@ bool is_built_in_scenario(const std::string& run) {
   return !std::filesystem::exists(run, absent) && find_named_scenario(run) != nullptr;
 }
 
-Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, bool prints,
+Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, StepsUse use,
                              const VerbContext& context) {
   const bool keep = !request.output.empty();
+  const bool prints_race = use != StepsUse::files_only && !context.json && is_race(saved);
+  if (prints_race && !keep && request.exports.empty()) return print_race(saved, context);
   if (keep) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }
@@ -113,13 +146,22 @@ Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& save
       terminal.err << "saved to " << reports::printable(request.output) << "\n";
     }
   }
-  if (prints && context.json) {
-    context.set_status(name_of(reports::answer_of(timed.outcome, {})));
-    terminal.out << reports::outcome_json(timed.outcome, timed.wall);
-  } else if (prints) {
-    print_steps(request, saved, timed.outcome, context);
-  }
+  if (use == StepsUse::files_only) return code_of(timed.outcome, false);
+  if (prints_race) return print_race(saved, context);
+  if (!context.json) return print_steps(request, saved, timed.outcome, use, context);
+  context.set_status(name_of(reports::answer_of(timed.outcome, {})));
+  terminal.out << reports::outcome_json(timed.outcome, timed.wall);
   return code_of(timed.outcome, false);
+}
+
+Checked<ExitCode> show_steps(const ExplainRequest& request, StepsUse use,
+                             const VerbContext& context) {
+  const Checked<SavedRun> saved = is_built_in_scenario(request.run)
+                                      ? as_saved_run(*find_named_scenario(request.run))
+                                      : load_run(request.run);
+  if (!saved) return complain(saved.error());
+  if (!is_race(*saved)) note_checkout(saved->scenario, request.run, context.terminal);
+  return show_steps(request, *saved, use, context);
 }
 
 }  // namespace lockstep

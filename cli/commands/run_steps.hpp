@@ -1,6 +1,7 @@
 #pragma once
 // Repeats a saved run with tracing on, and shows it step by step.
 
+#include <cstdint>
 #include <string>
 
 #include "cli/input/scenario_source.hpp"
@@ -11,9 +12,18 @@ namespace lockstep {
 /// A file of the same name takes priority.
 bool is_built_in_scenario(const std::string& run);
 
-/// Writes the files that the request asks for, and prints the steps or their JSON if `prints`.
-/// Returns the exit code of the run.
-Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, bool prints,
+enum class StepsUse : std::uint8_t {
+  files_only,   // It prints nothing.
+  by_property,  // The lock's guarantees decide the exit code.
+  by_status     // The status of a run that is no finding decides it, as in `lockstep test`.
+};
+
+/// Writes the files that the request asks for, and prints the steps or their JSON.
+Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, StepsUse use,
+                             const VerbContext& context);
+
+/// Reads the run that the request names first.
+Checked<ExitCode> show_steps(const ExplainRequest& request, StepsUse use,
                              const VerbContext& context);
 
 }  // namespace lockstep

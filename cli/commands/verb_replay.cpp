@@ -152,10 +152,10 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   }
   if (freezes && !request.exports.empty())
     return wrong_usage("--export needs the whole run", {}, "remove --until");
-  if (!freezes && is_built_in_scenario(request.run)) return explain(steps, context);
+  if (!freezes && is_built_in_scenario(request.run)) return show_steps(steps, StepsUse::by_status, context);
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
-  if (!freezes && !has_saved_result(*saved)) return explain(steps, context);
+  if (!freezes && !has_saved_result(*saved)) return show_steps(steps, StepsUse::by_status, context);
   note_checkout(saved->scenario, request.run, context.terminal);
   if (freezes) return freeze_run(request, saved->scenario, context);
   const Checked<SavedOutcome> before = load_outcome(*saved);
@@ -167,7 +167,7 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   context.terminal.out << std::flush;
   const bool shows_steps = !diverged && !context.json && !context.terminal.quiet;
   if (shows_steps || !request.output.empty() || !request.exports.empty()) {
-    const Checked<ExitCode> shown = show_steps(steps, *saved, shows_steps, context);
+    const Checked<ExitCode> shown = show_steps(steps, *saved, shows_steps ? StepsUse::by_status : StepsUse::files_only, context);
     if (!shown) return shown;
   }
   if (!now.outcome.failure.empty()) return ExitCode::internal;

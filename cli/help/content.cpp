@@ -110,7 +110,8 @@ std::vector<Section> exit_code_sections() {
             "under one that it should tolerate, stays broken afterward, or crashes. Exit code 1."},
            {"RISK",
             "No bug was found, but the data is unsafe under a fault that this design cannot "
-            "tolerate. Exit code 1, unless you accept the risk."},
+            "tolerate, or requests race and no invariant says whether that matters. Exit code 1, "
+            "unless you accept the risk."},
            {"PASS",
             "The whole plan found no bug and no risk that you have not accepted. This is not a "
             "proof. Exit code 0."},

@@ -46,9 +46,9 @@ std::string items_text(const ItemCounts& items, int sign) {
       parts.push_back(name + " = " +
                       (is_secret ? "(hidden)" : cut(without_secret_literals(value), 40)));
     }
+    // The line may be cut, and the status says the most about a response.
+    sort_stably_by(parts, [](const std::string& part) { return !part.starts_with("status = "); });
     if (parts.size() > most_shown_fields) {
-      // Of a long response, the status says the most.
-      sort_stably_by(parts, [](const std::string& part) { return !part.starts_with("status = "); });
       parts.resize(most_shown_fields);
       parts.emplace_back("...");
     }

@@ -166,7 +166,9 @@ std::string summary_of(const TestFinding& finding) {
 std::string summary_of(const TestReport& report) {
   switch (status_of(report)) {
     case TestStatus::bug: return summary_of(report.findings.front());
-    case TestStatus::risk: return "no bug found, but " + summary_of(report.findings.front());
+    case TestStatus::risk:
+      return (report.findings.front().race ? "a race was found: " : "no bug found, but ") +
+             summary_of(report.findings.front());
     case TestStatus::unknown: return main_gap_of(report).text;
     case TestStatus::pass: break;
   }

@@ -199,13 +199,14 @@ class TestText {
   std::string coverage(bool with_tested) const {
     std::string text = field("Inferred", report_.inferred);
     text += labelled(style_.bold("Coverage"), coverage_text(report_), field_indent);
+    // Beside a bug, these lists are of no use yet.
+    const bool lists_gaps = status_ != TestStatus::bug || is_full();
     for (std::string label = "Endpoints";
-         const std::string& line : endpoint_lines(report_.endpoints, is_full()))
-      text += labelled(style_.bold(std::exchange(label, "")), line, field_indent);
+         const std::string& line : endpoint_lines(report_.endpoints, is_full())) {
+      if (lists_gaps) text += labelled(style_.bold(std::exchange(label, "")), line, field_indent);
+    }
     if (with_tested) text += field("Tested", report_.tested);
-    // Beside a bug, the list is of no use yet.
-    if (status_ != TestStatus::bug || is_full())
-      text += field("Not tested", untested_parts_of(report_));
+    if (lists_gaps) text += field("Not tested", untested_parts_of(report_));
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
     return text;
   }
@@ -241,9 +242,12 @@ class TestText {
       return counted(static_cast<std::uint64_t>(std::ranges::count_if(report_.findings, matches)),
                      name_of(kind));
     };
-    const std::string counts = status_ == TestStatus::bug
-                                   ? count(FindingKind::bug)
-                                   : count(FindingKind::bug) + ", " + count(FindingKind::risk);
+    std::string counts = count(FindingKind::bug);
+    if (status_ != TestStatus::bug) {
+      const auto accepted = std::ranges::count(report_.findings, true, &TestFinding::accepted);
+      counts += ", " + count(FindingKind::risk);
+      if (accepted > 0) counts += fmt::format(", {} accepted", accepted);
+    }
     const std::string code =
         options_.exit_code ? fmt::format(" (exit {})", *options_.exit_code) : "";
     return text + fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,

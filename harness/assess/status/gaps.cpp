@@ -240,7 +240,7 @@ std::vector<std::string> untested_faults(const Plan& plan, const Findings& findi
   std::vector<std::string> names;
   for (const Condition& one : untested_conditions(findings)) names.emplace_back(one.summary);
   if (!scope.selection.is_all) {
-    names.emplace_back("the faults that --faults leaves out");
+    names.emplace_back("the faults that were not selected");
   } else if (plan.is_complete() || !scope.is_program) {
     for (const Condition& fault : conditions::of_each_fault) {
       if (could_apply(fault.id, scope.parts) && !is_planned(fault, findings) &&

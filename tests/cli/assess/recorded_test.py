@@ -121,6 +121,9 @@ class Visit(Case):
         self.assertEqual(self.result(finding)["status"], "unknown")
         self.assertIn("HAR_PASSWORD", self.printed)
         self.assertEqual(self.result(finding, HAR_PASSWORD="Planted Pa55&word")["status"], "risk")
+        replayed = self.lockstep("replay", finding, HAR_PASSWORD="Planted Pa55&word")
+        self.assertEqual((replayed.returncode, replayed.stdout[:4]), (1, "RISK"))
+        self.assertIn("UPDATE notes", replayed.stdout)
         (self.app / "schema.sql").unlink()
         self.assertNotIn("Planted", self.printed)
         for file in self.app.rglob("*"):

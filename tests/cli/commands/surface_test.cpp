@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/assess/acceptance.hpp"
 #include "cli/grammar/command.hpp"
 #include "harness/assess/conditions.hpp"
 #include "tests/cli/driver.hpp"
@@ -43,9 +44,20 @@ TEST_F(Surface, AReplayOfAScenarioHasTheStatusOfItsTest) {
   for (const auto& [scenario, status] : {std::pair{"get-then-del", "BUG  "},
                                          {"write-after-pause", "RISK  "},
                                          {"write-after-pause-fixed", "PASS  "}}) {
-    EXPECT_THAT(lockstep_with({"test", scenario, "--faults", "saved"}).out, StartsWith(status));
-    EXPECT_THAT(lockstep_with({"replay", scenario}).out, StartsWith(status));
+    const Ran tested = lockstep_with({"test", scenario, "--faults", "saved"});
+    const Ran replayed = lockstep_with({"replay", scenario});
+    EXPECT_THAT(tested.out, StartsWith(status));
+    EXPECT_THAT(replayed.out, StartsWith(status));
+    EXPECT_EQ(replayed.code, tested.code) << scenario;
   }
+}
+
+TEST_F(Surface, TheEntryOfARaceIsAcceptedWithItsCommas) {
+  const std::string entry = "not-serializable:responses, users in POST /redeem with itself";
+  TestJob job{.request = {}, .options = {}};
+  job.request.accepted = grammar::split_at_commas(entry + ",pause");
+  ASSERT_TRUE(accept_typed_risks(job).has_value());
+  EXPECT_THAT(job.request.accepted, testing::ElementsAre(entry, "pause"));
 }
 
 TEST_F(Surface, AReplayOfAFindingHasItsSavedStatus) {
