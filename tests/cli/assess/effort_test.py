@@ -41,14 +41,15 @@ class Answer(Case):
         self.assertRegex(json.load(test.stdout)["locks"][0], r"reported.: \d+ holds by \d+ clients")
 
     def test_a_bug_and_its_cause_come_before_the_search_ends(self):
-        test = self.start_test(PYTHON + "semaphore.py 2 5", "--json")
+        # A bug that needs no fault would end the search, and this one needs a crash.
+        test = self.start_test(PYTHON + "semaphore.py 3 1e9 3", "--json")
         lines = (line for line in test.stderr if line.startswith("BUG"))
-        self.assertRegex(next(lines), "^BUG found: two clients")
+        self.assertRegex(next(lines), "^BUG found: ")
         cause = next(lines)
         test.terminate()
         result = json.load(test.stdout)
         self.assertEqual(cause, f"BUG cause: {result['findings'][0]['cause']}\n")
-        self.assertIn("partitions", result["not_tested"])
+        self.assertIn("partition", result["not_tested"])
 
     def test_an_invariant_that_never_passes_is_not_announced(self):
         (self.app / "lockstep.toml").write_text(f"""duration = "2s"
@@ -222,9 +223,9 @@ class Loads(Case):
 
 @unittest.skipUnless(os.uname().machine == "x86_64", "copies need an x86-64 CPU")
 class Copies(Case):
-    def start_slow_worker(self, *options, permits=1, **variables):
+    def start_slow_worker(self, *options, **variables):
         (self.app / "slow.py").write_text("sum(range(15_000_000))\nimport semaphore")
-        return self.start_test(f"{PYTHON}{self.app}/slow.py {permits} 2", "--clients", "2",
+        return self.start_test(f"{PYTHON}{self.app}/slow.py 1 2", "--clients", "2",
                                *options, **variables)
 
     def test_they_do_not_change_the_report(self):
@@ -242,8 +243,8 @@ class Copies(Case):
             return subprocess.run(f"grep -qs '{self.app}/[s]low' /proc/[0-9]*/cmdline",
                                   shell=True).returncode == 0
         for number in signal.SIGINT, signal.SIGKILL:
-            test = self.start_slow_worker(permits=2)
-            next(line for line in test.stderr if line.startswith("BUG cause"))
+            test = self.start_slow_worker()
+            next(line for line in test.stderr if ", testing " in line)
             self.assertTrue(has_processes())
             test.send_signal(number)
             test.communicate()

@@ -60,7 +60,7 @@ class Semaphores(Case):
     def test_an_undeclared_one_gets_no_invented_cause(self):
         finding = self.expect(result_of("semaphore.py 2 5", "none"), "bug", "two-holders")
         self.assertIn("not known", finding["cause"])
-        self.assertIn("permits", finding["fix"]["text"])
+        self.assertIn("permits", finding["cause"])
         self.expect(result_of("semaphore.py 2 5", "none", "--set", "permits=2"), "pass")
 
     def test_the_file_declares_permits_by_name(self):

@@ -23,8 +23,9 @@ def lockstep(*arguments):
 
 
 def fails_without(fault, results):
-    """The matrix makes no control runs, and two of its faults come with long work."""
-    loads = ["contention", "long-work"] if fault in ("partition", "clock-drift") else ["contention"]
+    """The matrix makes no control runs, and two of its faults come with others."""
+    others = {"partition": ["long-work"], "clock-drift": ["long-work", "partition"]}
+    loads = ["contention", *others.get(fault, [])]
     return any(results.get(load, {"kind": "pass"})["kind"] != "pass" for load in loads)
 
 

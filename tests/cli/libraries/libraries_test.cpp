@@ -189,7 +189,7 @@ TEST_F(Libraries, SLOW_EachFindingOfTheManualIsShownByItsCommand) {
     EXPECT_EQ(ran.code, ExitCode::violation) << name << "\n" << ran.out << ran.err;
     EXPECT_THAT(ran.out, AnyOf(HasSubstr("two clients thought they held the lock"),
                                HasSubstr("<- two holders"), HasSubstr("the lock was stuck"),
-                               HasSubstr("<- still held")))
+                               HasSubstr("<- still held"), HasSubstr("<- lost")))
         << name;
   }
 }

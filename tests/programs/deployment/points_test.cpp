@@ -40,7 +40,9 @@ TEST_F(Points, SLOW_APassCoversEveryPointAndTwoMergedShardsGiveTheSameCoverage) 
     lockstep_with({"test", app, "--shard", shard, "-o", path("{shard}")});
   const nlohmann::json merged = run_json({"merge", path("all"), path("2-of-2"), path("1-of-2")});
   EXPECT_EQ(merged.at("status"), "pass");
-  EXPECT_EQ(merged.at("coverage"), whole.at("coverage"));
+  // Each shard records the requests itself, so together they make more experiments.
+  const nlohmann::json differences = nlohmann::json::diff(whole["coverage"], merged["coverage"]);
+  EXPECT_THAT(field_of_each(differences, "path"), testing::Each("/experiments"));
   EXPECT_EQ(lockstep_with({"merge", path("half"), path("1-of-2")}).code, ExitCode::undecided);
 }
 
