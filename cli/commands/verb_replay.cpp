@@ -152,7 +152,8 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   }
   if (freezes && !request.exports.empty())
     return wrong_usage("--export needs the whole run", {}, "remove --until");
-  if (!freezes && is_built_in_scenario(request.run)) return show_steps(steps, StepsUse::by_status, context);
+  if (!freezes && is_built_in_scenario(request.run))
+    return show_steps(steps, StepsUse::by_status, context);
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
   if (!freezes && !has_saved_result(*saved)) return show_steps(steps, StepsUse::by_status, context);
@@ -167,8 +168,8 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   context.terminal.out << std::flush;
   const bool shows_steps = !diverged && !context.json && !context.terminal.quiet;
   if (shows_steps || !request.output.empty() || !request.exports.empty()) {
-    const Checked<ExitCode> shown = show_steps(steps, *saved, shows_steps ? StepsUse::by_status : StepsUse::files_only, context);
-    if (!shown) return shown;
+    const StepsUse use = shows_steps ? StepsUse::by_status : StepsUse::files_only;
+    if (Checked<ExitCode> shown = show_steps(steps, *saved, use, context); !shown) return shown;
   }
   if (!now.outcome.failure.empty()) return ExitCode::internal;
   return diverged ? ExitCode::diverged : ExitCode::met;
