@@ -51,7 +51,7 @@ Checked<ExitCode> tell_odds(const OddsRequest& request, VerbContext context);
 Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext context);
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context);
 Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context);
-Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context);
+Checked<ExitCode> explain(const ExplainRequest& request, const VerbContext& context);
 Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& context);
 Checked<ExitCode> write_new(const NewRequest& request, VerbContext context);
 Checked<ExitCode> write_manual(const ManualRequest& request, VerbContext context);

@@ -4,7 +4,7 @@
 
 namespace lockstep {
 
-Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
+Checked<ExitCode> explain(const ExplainRequest& request, const VerbContext& context) {
   return show_steps(request, StepsUse::by_property, context);
 }
 

@@ -41,8 +41,8 @@ fixed version.
 
 ## Documented behavior
 
-These failures are not bugs in the servers, so no version fixes them. Lockstep reports each as the
-risk `failover`, with two holders.
+These failures are not bugs in the servers, so no version fixes them. Lockstep reports each as a
+risk, with two holders.
 
 | Name | Behavior | Version | Result | Time |
 |---|---|---|---|---|
