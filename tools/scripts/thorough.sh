@@ -52,7 +52,6 @@ fuzz_targets() {
 fuzz_one() {
   local target=$2 tree=$root/build/$1
   mkdir -p "$tree/corpus/$target" "$tree/found"
-  compile "$1" "lockstep_fuzz_$target"
   say "Fuzzing $target: $3 executions (log: build/$1/$target.log)"
   ASAN_OPTIONS=quarantine_size_mb=16 nice "$tree/lockstep_fuzz_$target" "$tree/corpus/$target" \
     "$root/tests/fuzz/corpus/$target" -runs="$3" -timeout=10 "${@:4}" -rss_limit_mb=1024 \
@@ -62,7 +61,7 @@ fuzz_one() {
 }
 
 do_fuzz() {
-  local target preset=fuzz runs=100000 options=(-max_len=4096)
+  local target targets pid pids=() failed=no preset=fuzz runs=100000 options=(-max_len=4096)
   if [[ ${1:-} == --fast ]]; then
     preset=fuzz-fast runs=10000000 options=(-max_len=200 -entropic=0)
     shift
@@ -72,7 +71,15 @@ do_fuzz() {
   fi
   need program clang fuzz
   configure $preset
-  for target in $(fuzz_targets); do
-    [[ ${1:-all} != all && $1 != "$target" ]] || fuzz_one $preset "$target" "${2:-$runs}" "${options[@]}"
+  mapfile -t targets < <(fuzz_targets)
+  [[ ${1:-all} == all ]] || targets=("$1")
+  compile $preset "${targets[@]/#/lockstep_fuzz_}"
+  # libFuzzer uses one core, so several targets run at once.
+  for target in "${targets[@]}"; do
+    ((${#pids[@]} < jobs)) || wait -n || true
+    fuzz_one $preset "$target" "${2:-$runs}" "${options[@]}" &
+    pids+=($!)
   done
+  for pid in "${pids[@]}"; do wait "$pid" || failed=yes; done
+  [[ $failed == no ]] || die "a fuzzer failed; its input is in build/$preset/found"
 }
