@@ -22,7 +22,7 @@ enum class StepsUse : std::uint8_t {
 Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, StepsUse use,
                              const VerbContext& context);
 
-/// Reads the run that the request names first.
+/// Loads the run that the request names, and then shows it.
 Checked<ExitCode> show_steps(const ExplainRequest& request, StepsUse use,
                              const VerbContext& context);
 
