@@ -67,9 +67,8 @@ class LoadShrinker {
       return found ? found : race(false, runs);
     };
     return search_in_batch(runs_, search, [this](const std::optional<Scenario>& found) {
-      // A batch can miss a race that fresh runs show, as it does for job loops. So its miss counts
-      // only if the busy run had faults, and no job takes part.
-      if (!found) return !faults_.empty() && serial_.loops.empty();
+      // Without faults, the busy run has shown that there is such a failure.
+      if (!found) return !faults_.empty();
       return fails(*found, runs_) &&
              (!order_in(*found).has_stop() || passes_controls(*found, check_, runs_));
     });

@@ -13,6 +13,22 @@ Scenario setup_of(const Scenario& scenario) {
   return setup;
 }
 
+/// An undo leaves a worker where it was in its loop. If it was idle, its next job is the rest of
+/// that round, such as a heartbeat, which lacks the stop.
+bool has_job_missed_stop(const Outcome& outcome) {
+  const Order order = order_in(outcome.scenario);
+  return order.has_stop() && order.units[order.stopped].is_job() && !unit_log_of(outcome).stop;
+}
+
+/// Later jobs catch up with the work, so the final data does not show a job that did other work.
+std::vector<std::set<std::string>> changes_of_jobs(const Outcome& outcome) {
+  std::vector<std::set<std::string>> changes;
+  for (const UnitRun& run : unit_log_of(outcome).units) {
+    if (run.unit.is_job() && !run.unit.node.empty()) changes.push_back(run.changed);
+  }
+  return changes;
+}
+
 }  // namespace
 
 Outcome UndoingRuns::run_one(const Scenario& scenario) {
@@ -20,10 +36,13 @@ Outcome UndoingRuns::run_one(const Scenario& scenario) {
       CancellationScope::is_cancelled())
     return fresh_.run_one(scenario);
   Scenario setup = setup_of(scenario);
+  bool has_missed_stop = false;
   if (live_ && live_->can_go_on() && setup == setup_) {
     has_later_orders_ = true;
     std::optional<Outcome> outcome = live_->follow(scenario);
-    if (outcome && unit_log_of(*outcome).data_error.empty()) return std::move(*outcome);
+    has_missed_stop = outcome && has_job_missed_stop(*outcome);
+    if (outcome && unit_log_of(*outcome).data_error.empty() && !has_missed_stop)
+      return std::move(*outcome);
   }
   live_.reset();  // Its programs end before the next ones start.
   const bool warms_up = !warm_ups_.empty() && setup_of(warm_ups_.front()) == setup;
@@ -34,6 +53,7 @@ Outcome UndoingRuns::run_one(const Scenario& scenario) {
   setup_ = std::move(setup);
   has_later_orders_ = false;
   first_ = live_->can_go_on() ? live_->follow(scenario) : std::nullopt;
+  is_affected_ |= has_missed_stop && first_ && !has_job_missed_stop(*first_);
   if (first_) return *first_;
   live_.reset();
   is_refused_ = true;
@@ -41,9 +61,11 @@ Outcome UndoingRuns::run_one(const Scenario& scenario) {
 }
 
 bool UndoingRuns::is_unaffected_by_memory() {
-  if (!first_ || !has_later_orders_) return true;
+  if (is_affected_ || !first_ || !has_later_orders_) return !is_affected_;
   const Outcome first = *first_;
-  return took_same_course(first, run_one(first.scenario));
+  const Outcome again = run_one(first.scenario);
+  return !is_affected_ && took_same_course(first, again) &&
+         changes_of_jobs(first) == changes_of_jobs(again);
 }
 
 }  // namespace lockstep::directed

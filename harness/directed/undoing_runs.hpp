@@ -31,6 +31,7 @@ class UndoingRuns final : public Experiments {
   Scenario setup_;                 // of `live_`
   std::optional<Outcome> first_;   // of `live_`
   bool has_later_orders_ = false;  // than `first_`
+  bool is_affected_ = false;       // A job has reached its stop only after a new start.
   bool is_refused_ = false;        // The application cannot have a live run.
 };
 

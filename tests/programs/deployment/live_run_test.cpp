@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/directed/data_comparison.hpp"
+#include "harness/directed/fresh_runs.hpp"
 #include "harness/directed/orders.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 #include "tests/programs/deployment/web_server.hpp"
@@ -141,6 +142,45 @@ def handle(n):
         "mysql://app@db/app");
   EXPECT_THAT(expect_that_it_is_undone(),
               testing::AllOf(HasSubstr("leaf + child=null"), HasSubstr("audit + n=2")));
+}
+
+/// Each order leaves the workers idle, and they begin their next round with a heartbeat.
+class UndoingOfJobs : public Deployments {
+ protected:
+  Scenario with_two_jobs(const UnitStatement& stop = {}) {
+    const std::string target = deploy("cache = \"redis\"\n", R"py(
+import redis, time
+r = redis.Redis(host='cache')
+if r.setnx('filled', 1): r.rpush('jobs', 'a', 'b')
+while True:
+  r.incr('heartbeat')
+  while job := r.lpop('jobs'): r.sadd('done', job)
+  time.sleep(5))py",
+                                      "");
+    Scenario scenario = deployment::scenario_of({content(target), path("app")}, "app");
+    fill_defaults(scenario);
+    scenario.duration = 5min;
+    return with_order(scenario, {.loops = {"app sends LPOP jobs to cache-1"},
+                                 .units = {{"app"}, {"app"}},
+                                 .stop = stop,
+                                 .rivals = stop.name.empty() ? 0U : 1U});
+  }
+
+  directed::FreshRuns fresh_{[](const Scenario& scenario) { return run(scenario); }, 0};
+  const std::unique_ptr<directed::Experiments> batch_ = fresh_.start_batch();
+};
+
+TEST_F(UndoingOfJobs, AJobReachesItsStopAlthoughAnEarlierOrderLeftTheWorkersIdle) {
+  batch_->run_one(with_two_jobs());
+  const Outcome stopped = batch_->run_one(with_two_jobs({"app sends SADD done to cache-1"}));
+  EXPECT_TRUE(directed::unit_log_of(stopped).stop);
+  EXPECT_FALSE(batch_->is_unaffected_by_memory());
+}
+
+TEST_F(UndoingOfJobs, ABatchNoticesThatItsJobsDoOtherWorkThanAfterAStart) {
+  batch_->run_one(with_two_jobs());
+  batch_->run_one(with_two_jobs());
+  EXPECT_FALSE(batch_->is_unaffected_by_memory());
 }
 
 }  // namespace
