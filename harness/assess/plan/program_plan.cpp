@@ -16,6 +16,7 @@
 #include "harness/assess/plan/cluster_trials.hpp"
 #include "harness/assess/plan/fault_pairs.hpp"
 #include "harness/assess/plan/guided_search.hpp"
+#include "harness/assess/plan/lease_probe.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
 #include "harness/assess/plan/rival_loads.hpp"
@@ -41,29 +42,6 @@ constexpr std::size_t planned_runs_per_guided_run = 16;
 constexpr int guided_rounds = 2;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
-
-/// A lock that knows its holder by host name lets a crashed holder in again as soon as it restarts,
-/// or lets it remove its old lock for a rival. That says nothing about the lease.
-bool returned_to_crashed_holder(const Outcome& probe) {
-  constexpr Duration time_to_restart = 2s;
-  const Record& record = probe.record;
-  if (record.beliefs.size() < 2 || probe.scenario.clients == 1) return false;
-  const auto node_of = [&](const Belief& hold) {
-    return record.processes.at(static_cast<std::size_t>(hold.process));
-  };
-  const Belief& first = record.beliefs[0];
-  const Belief& next = record.beliefs[1];
-  const auto is_removal_after_restart = [&](const Event& event) {
-    return event.client == node_of(first) && event.sent >= record.healed_at &&
-           event.sent <= next.from && std::ranges::any_of(event.accesses, [](const auto& one) {
-             return one.kind == DataAccess::Kind::remove && one.has_effect;
-           });
-  };
-  const bool has_made_way =
-      record.events && std::ranges::any_of(record.events->events, is_removal_after_restart);
-  return next.lock == first.lock && (node_of(next) == node_of(first) || has_made_way) &&
-         next.from <= record.healed_at + time_to_restart;
-}
 
 /// Long enough for another client to do its work, and too short for a lease to expire.
 Duration tolerated_delay_of(const Profile& profile) {
@@ -409,26 +387,8 @@ class ProgramPlan final : public Plan {
     return trials;
   }
 
-  /// The first writer crashes, or a holder of each permit. The next hold then shows the lease.
   Trial lease_probe() const {
-    Trial probe{.scenario = observed_->scenario,
-                .conditions = {conditions::client_crash},
-                .is_probe = true};
-    Fault crash = aim::fault_of("crash", {"self"});
-    crash.when.step = "granted";
-    const Record& record = observed_->record;
-    const std::vector<Belief>& holds = record.beliefs;
-    const auto first = std::ranges::find(holds, false, &Belief::shared);
-    const std::int64_t skipped = first == holds.end() ? 0 : first - holds.begin();
-    const std::int64_t victims =
-        first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
-    for (std::int64_t i = 1; i <= victims; ++i) {
-      crash.when.occurrence = static_cast<std::uint32_t>(skipped + i);
-      probe.scenario.faults.push_back(crash);
-    }
-    probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
-        (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) +
-        1s);
+    Trial probe = crash_of_first_holder(*observed_);
     if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
     add_rivals(probe.scenario);
     add_learned_turns(probe.scenario, *observed_);
@@ -444,22 +404,8 @@ class ProgramPlan final : public Plan {
       has_measured_lease_ = false;
       return;
     }
-    LockType& type = profile_.type;
-    const std::optional<Duration> lease = measured_lease(outcome, profile_.retry_interval);
-    if (!lease) return;
-    type.lease = *lease;
-    type.lease_error = error_of_measured_lease(outcome.record, *lease);
-    // Rivals with a schedule come long after the lease. Its error stays, as the key may be another.
-    const Duration requested =
-        requested_expiry_between(outcome.record, *lease - type.lease_error, *lease);
-    if (requested > 0s && type.lease_error > *lease / 4) {
-      type.lease_error -= *lease - requested;
-      type.lease = requested;
-    }
-    type.lease_is_known = true;
-    type.lifetime = GrantLifetime::session;
-    type.renews |= profile_.work > *lease;
-    type.tolerated_delay = tolerated_delay_of(profile_);
+    if (add_measured_lease(outcome, profile_))
+      profile_.type.tolerated_delay = tolerated_delay_of(profile_);
   }
 
   /// Slow commits and slow links widen the races inside a server, where there is no point.
