@@ -1,11 +1,13 @@
 #include "cli/assess/test_runner.hpp"
 
+#include <fmt/core.h>
+
 #include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <mutex>
 
-#include <fmt/core.h>
+#include "cli/assess/acceptance.hpp"
 #include "cli/assess/catalog_fixes.hpp"
 #include "cli/assess/investigation.hpp"
 #include "cli/assess/race_test.hpp"

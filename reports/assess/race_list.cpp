@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "formats/syntax/json_writer.hpp"
+#include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports/wording/sentences.hpp"
 

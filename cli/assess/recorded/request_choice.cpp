@@ -258,7 +258,7 @@ class RequestChoice {
     for (const auto& [i, numbers] : variants) {
       if (raced[branches_[i]].size() > 1) continue;
       const auto variant =
-          std::ranges::find_if(numbers, [&, i = i](std::size_t one) { return works(one, i); });
+          std::ranges::find_if(numbers, [&](std::size_t one) { return works(one, i); });
       if (variant != numbers.end()) raced[branches_[i]].insert(*variant);
     }
     for (auto& [kind, numbers] : raced) all.merge(numbers);

@@ -1,5 +1,7 @@
 #include "harness/directed/races/serial_orders.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cctype>
 #include <numeric>

@@ -1,6 +1,8 @@
 // Undoing the data between the orders of one simulation.
 #include "harness/live_run.hpp"
 
+#include <fmt/core.h>
+
 #include <filesystem>
 
 #include "harness/directed/data_comparison.hpp"
