@@ -190,6 +190,14 @@ class Classifier {
                                                                : rule.excused_by;
   }
 
+  /// A real server's clients may wait for data that is gone, such as a revision, a table or a job.
+  bool may_have_lost_needed_data(const FaultSpan& fault, const Condition& condition) const {
+    if (type_.has_simulated_service) return false;
+    return fault.kind == FaultKindId::state_loss ||
+           (condition.stress == Stress::restart && condition.breaks_assumption &&
+            waits_for_lost_data(record_, fault));
+  }
+
   /// A model's conditions are known from its trial, and a program's from the faults that remain.
   Excuse excuse_for(const Verdict& violation) const {
     Excuse excuse;
@@ -217,9 +225,7 @@ class Classifier {
                         ? Allowance::lease_expires
                         : Allowance::nothing;
       }
-      // A real server's clients may wait for data that is gone, such as a revision or a table.
-      if (is_about_progress && fault.kind == FaultKindId::state_loss &&
-          !type_.has_simulated_service)
+      if (is_about_progress && may_have_lost_needed_data(fault, condition))
         allowance = Allowance::anything;
       if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
       consider(condition, allowance);

@@ -1,7 +1,10 @@
 #include "harness/assess/status/stalls.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 
+#include "core/events.hpp"
 #include "core/rival_settings.hpp"
 #include "core/violation.hpp"
 #include "core/waits.hpp"
@@ -27,6 +30,35 @@ bool has_unproven_stall(const Outcome& outcome) {
 bool may_be_finished_work(const Outcome& outcome, const Verdict& violation) {
   return outcome.record.faults.empty() && has_learned_attempts(outcome.scenario.lock_settings) &&
          is_about_waiters(outcome, violation) && violation.breach.kind != BreachKind::wait_cycle;
+}
+
+bool waits_for_lost_data(const Record& record, const FaultSpan& restart) {
+  const std::string& server = restart.targets.front();
+  // A member that returns as a replica gets the data back from the others.
+  const bool has_led_again = record.cluster.group_of(server) == nullptr ||
+                             std::ranges::any_of(record.leaders, [&](const LedSpan& led) {
+                               return led.server == server && led.from > restart.from;
+                             });
+  if (!record.events || !has_led_again) return false;
+  // Clients need some time to reconnect and to load their scripts again.
+  const WorldTime settled = record.healed_at + (record.ended_at - record.healed_at) / 2;
+  std::map<std::string, bool> is_served;
+  std::map<std::pair<std::string, std::string>, bool> is_granted;  // by server and lock
+  for (const Event& event : record.events->events) {
+    if (!is_data_store(event.protocol) || is_preamble(event) ||
+        !record.events->is_from_application(event) ||
+        std::ranges::count(record.processes, event.client) == 0)
+      continue;
+    is_served[event.client] |= event.sent >= settled && event.result.is_ok();
+    if (event.sent < settled) continue;
+    if (event.result.is_error()) return false;
+    for (const LockOperation& operation : event.locks) {
+      if (operation.kind == LockOperation::Kind::acquire)
+        is_granted[{event.server, operation.lock}] |= operation.succeeded;
+    }
+  }
+  return !is_served.empty() && std::ranges::count(std::views::values(is_served), false) == 0 &&
+         std::ranges::count(std::views::values(is_granted), false) == 0;
 }
 
 bool stalls_without_faults(const Outcome& failed, const Symptom& symptom,

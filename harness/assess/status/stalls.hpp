@@ -13,6 +13,10 @@ namespace lockstep::assess {
 /// Holders that wait for each other are stuck in any case.
 bool may_be_finished_work(const Outcome& outcome, const Verdict& violation);
 
+/// Whether the server of this restart led again afterward, and every client was then served
+/// without an error or a lock in its way. So they wait for data, such as jobs, that it has lost.
+bool waits_for_lost_data(const Record& record, const FaultSpan& restart);
+
 /// Whether the programs stop taking the lock without this run's faults too. It may make one run.
 bool stalls_without_faults(const Outcome& failed, const Symptom& symptom,
                            const std::function<Outcome(const Scenario&)>& run);

@@ -103,6 +103,20 @@ class FailedRun {
     return *this;
   }
 
+  /// Both replicas poll Redis near the end, and the second one gets this result.
+  FailedRun& with_late_polls(EventResult::Status status, std::vector<LockOperation> locks = {}) {
+    Event poll{.protocol = Protocol::redis,
+               .result = {EventResult::Status::ok},
+               .client = "app-1",
+               .sent = at(18s)};
+    log_->events.push_back(poll);
+    poll.client = "app-2";
+    poll.result.status = status;
+    poll.locks = std::move(locks);
+    log_->events.push_back(poll);
+    return *this;
+  }
+
   Outcome& outcome() { return outcome_; }
 
   /// "bug data-damage", "risk pause" or "nothing".
@@ -249,6 +263,33 @@ TEST(Classifier, ALockThatIsStuckAfterARealServerLostItsDiskIsARisk) {
                 .after(fault("state-loss", "db-1", 1s))
                 .result(program_with(GrantLifetime::session)),
             "risk state-loss");
+}
+
+TEST(Classifier, AStallAfterARestartIsARiskOnlyIfTheClientsWaitForLostData) {
+  using enum EventResult::Status;
+  const auto after_restart_of = [](const std::string& server) {
+    return FailedRun("deadlock-freedom").after(fault("crash", server, 1s));
+  };
+  const LockType type = program_with(GrantLifetime::lease);
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(ok).result(type), "risk server-restart");
+  EXPECT_EQ(after_restart_of("db-1").with_late_polls(ok).result(type), "bug deadlock");
+  EXPECT_EQ(after_restart_of("cache-1").result(type), "bug deadlock");
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(error).result(type), "bug deadlock");
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(pending).result(type), "bug deadlock");
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(ok, {{.lock = "job"}}).result(type),
+            "bug deadlock");
+}
+
+TEST(Classifier, AStallAfterAFailoverIsARiskOnlyIfARestartedServerLedAgain) {
+  FailedRun run("deadlock-freedom");
+  run.after(fault("crash", "store-1", 5s)).with_late_polls(EventResult::Status::ok);
+  Record& record = run.outcome().record;
+  record.cluster.groups = {
+      {.name = "store", .nodes = {"store-1", "store-2"}, .keeps_grants = false}};
+  record.leaders = {{"store-1", 0, at(0s), at(2s)}, {"store-2", 0, at(4s)}};
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "bug deadlock");
+  record.leaders.push_back({"store-1", 0, at(7s)});
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk failover");
 }
 
 TEST(Classifier, AModelAndAProgramGetOneResult) {
