@@ -80,7 +80,8 @@ enum class Mechanism : std::uint8_t {
   release_in_failed_transaction,
   release_on_other_connection,
   same_error,
-  stopped_asking
+  stopped_asking,
+  lost_request
 };
 
 /// Where the accesses went, as far as that decides which fix works.

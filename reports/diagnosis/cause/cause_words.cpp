@@ -196,6 +196,11 @@ constexpr MechanismWords mechanism_words[] = {
      "{a} kept waiting for the lock, but it had stopped sending requests, so it waited within its "
      "own process{connections}",
      "", Assumption::somebody_succeeds},
+    {Mechanism::lost_request, "lost-request",
+     "{a} kept waiting for the reply to its {request}, although {server} had gone down without "
+     "closing the connection",
+     "Give each request a timeout, and try again on a new connection when it expires.",
+     Assumption::somebody_succeeds},
 };
 
 constexpr std::string_view stale_holder_fix =

@@ -53,7 +53,7 @@ class WaitSearch {
               .marks = {{last, last->answered == never ? "no reply" : "last request"}}};
     const bool is_explained = explain_silence(*last) ||
                               (grants_agree_with_holds(record_) && explain_holder(*last)) ||
-                              explain_same_error(*last);
+                              explain_same_error(*last) || explain_lost_request(*last);
     if (!is_explained) cause_.anomaly = Anomaly::unknown;
     return std::move(cause_);
   }
@@ -246,6 +246,20 @@ class WaitSearch {
     cause_.mechanism = Mechanism::stopped_asking;
     cause_.facts["connections"] =
         open < 2 ? "" : fmt::format(". It had {} open connections to {}", open, last.server);
+    return true;
+  }
+
+  /// A machine that loses power sends no FIN, so a client that only waits never notices it. That
+  /// explains the wait only if the lock was free, as it is for a starved client.
+  bool explain_lost_request(const Event& last) {
+    const WorldTime death = death_between(record_, last.server, last.sent);
+    if (!record_.starvation || !is_open(last) || death == never) return false;
+    const bool has_moved_on = std::ranges::any_of(log_.events, [&](const Event& event) {
+      return event.client == last.client && event.protocol != Protocol::output &&
+             event.sent > death + in_flight;
+    });
+    if (has_moved_on) return false;
+    cause_.mechanism = Mechanism::lost_request;
     return true;
   }
 

@@ -232,6 +232,32 @@ while True:
   EXPECT_EQ(diagnosis.mechanism, "stopped-asking");
 }
 
+/// Before each attempt, client-2 asks Redis to wait for a message. Its socket has no timeout.
+const char* const waits_for_a_message = R"(
+time.sleep(0.1 if me == "client-2" else 3)
+while True:
+    say("wants")
+    if me == "client-2":
+        redis("BLPOP", "wake", WAIT)
+    acquire("job", "PX", 500)
+    work(0.01)
+    time.sleep(1)
+)";
+
+TEST_F(ProgramDiagnosis, SaysThatAClientWaitsForAReplyThatAPowerLossHasTaken) {
+  scenario.lock_settings.put("all_waiters", true);
+  add_fault("power-loss", "redis-1", 1s, 500ms);
+  diagnose("deadlock-freedom", std::string("WAIT = 3") + waits_for_a_message);
+  EXPECT_EQ(diagnosis.mechanism, "lost-request");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("client-2 kept waiting for the reply to its BLPOP"));
+}
+
+TEST_F(ProgramDiagnosis, DoesNotCallARequestLostWhileItsServerIsUp) {
+  scenario.lock_settings.put("all_waiters", true);
+  diagnose("deadlock-freedom", std::string("WAIT = 0") + waits_for_a_message);
+  EXPECT_NE(diagnosis.mechanism, "lost-request");
+}
+
 TEST_F(ProgramDiagnosis, QuotesTheErrorWithWhichAProgramExited) {
   scenario.clients = 1;
   diagnose("program-error", R"(
