@@ -4,6 +4,7 @@
 # Source:  https://github.com/kragniz/python-etcd3
 # Claims:  lease
 # Known:   https://github.com/kragniz/python-etcd3/issues/2149
+# Report:  python-etcd3 0.12.0
 #
 # Its generated code does not load with protobuf 4 or later.
 import etcd3

@@ -4,6 +4,7 @@
 // Servers: 5
 // Source:  https://github.com/mike-marcacci/node-redlock/tree/v4.2.0
 // Claims:  lease
+// Report:  redlock-4 4.2.0
 import Redis from "ioredis";
 import Redlock from "redlock";
 import { change, redisUrls, repeat } from "./worker.mjs";
