@@ -8,6 +8,7 @@ package main
 import (
 	"context"
 	"errors"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
@@ -15,7 +16,12 @@ import (
 
 func main() {
 	ctx := context.Background()
-	client := must(clientv3.New(clientv3.Config{Endpoints: []string{"etcd:2379"}}))
+	// Without these pings, a request can wait for hours if its server loses power.
+	client := must(clientv3.New(clientv3.Config{
+		Endpoints:            []string{"etcd:2379"},
+		DialKeepAliveTime:    10 * time.Second,
+		DialKeepAliveTimeout: 5 * time.Second,
+	}))
 	repeat(func() error {
 		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(lease.Seconds())))
 		if err != nil {

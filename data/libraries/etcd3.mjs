@@ -6,7 +6,11 @@
 import { Etcd3, EtcdLockFailedError } from "etcd3";
 import { change, repeat, sleep } from "./worker.mjs";
 
-const client = new Etcd3({ hosts: "http://etcd:2379" });
+// Without a deadline, a request never ends if its server loses power.
+const client = new Etcd3({
+  hosts: "http://etcd:2379",
+  defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + 10000 }),
+});
 
 await repeat(async () => {
   try {
