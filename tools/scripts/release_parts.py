@@ -60,11 +60,12 @@ TESTS = [*PRODUCT, "tests/*", *scripts("test_summary.py"),
 PAGES = ["bench/costs.md", "docs/lessons/*.md", "docs/other-tools.md", "docs/reference/*",
          "docs/simulated-redis.md", "docs/verdicts.md"]
 LIBRARIES = ["docs/bug-reports/*", "docs/libraries.md", *scripts("libraries.sh")]
-# What decides the table in docs/libraries.md. CMakeLists.txt hashes the same sources for --resume.
+# What decides the table in docs/libraries.md. Source lines only add to its reports.
+# CMakeLists.txt has a similar list for --resume.
 LIBRARY_RESULTS = [*directories("backends checker core harness nemesis programs sim workloads"),
                    *directories("cli/assess cli/libraries data/libraries data/services"),
                    "formats/protocols/*", "reports/assess/library_*", "!harness/campaign/*",
-                   *NO_READMES]
+                   "!harness/analysis/*_stack*", "!harness/analysis/thread_dumps.*", *NO_READMES]
 PACKAGES = [*PRODUCT, *PLAYGROUND, *directories("tests/packages tools/container tools/packaging"),
             "LICENSE", *scripts("package.sh"), *NO_READMES]
 CPP = ["*.[ch]", "*.[ch]pp", "*.proto", "*.cmake", "*CMakeLists.txt", *BUILD,
