@@ -59,9 +59,13 @@ struct PrintedRequest {
 std::vector<PrintedRequest> requests_like(const Event& wanted, const EventLog& log) {
   std::vector<PrintedRequest> found;
   PrintedRequest next;
+  std::optional<std::size_t> written_to;  // by the call that printed the last stack
   for (const Event& event : log.events) {
     if (event.client != wanted.client) continue;
     if (event.protocol != Protocol::output) {
+      // HTTP/2 and native addons bypass the hook, so the last stack may be another request's.
+      if (!written_to) written_to = event.connection;
+      if (event.connection && event.connection != written_to) next.frames.clear();
       next.event = &event;
       if (event.shape == wanted.shape && event.script == wanted.script) found.push_back(next);
       if (!is_preamble(event)) next.previous_shape = event.shape;
@@ -73,6 +77,7 @@ std::vector<PrintedRequest> requests_like(const Event& wanted, const EventLog& l
     if (kind == "lockstep-stack") {
       words >> std::quoted(next.main_script);
       next.frames.clear();
+      written_to.reset();
     } else if (SourceLine frame; kind == "lockstep-frame" && words >> std::quoted(frame.file) >>
                                                                  frame.line >>
                                                                  std::quoted(frame.function)) {

@@ -100,6 +100,20 @@ const call = line => (wire.write(line + '\r\n'), require('events').once(wire, 'd
   EXPECT_EQ(lines_of("node main.js"), "main.js:2 main.js:3 ");
 }
 
+TEST_F(WindowLines, SLOW_ARequestThatBypassesTheHookOfNodeGetsNoLinesOfAnotherRequest) {
+  if (!deployment::is_installed("node")) GTEST_SKIP() << "needs the runtime of node";
+  file("app/main.js", R"(const connect = ready => require('net').connect(6379, 'cache', ready);
+const other = connect(() => other.write('GET settings\r\n')).once('data', () => {
+  const wire = connect(async () => {
+    const count = await call('INCRBY count 0');
+    await call(`SET count ${+count.toString().slice(1) + 1}`);
+  });
+  const send = line => require('fs').writeSync(wire._handle.fd, line + '\r\n');
+  const call = line => (send(line), require('events').once(wire, 'data'));
+});)");
+  EXPECT_THAT(lines_of("node main.js"), testing::Not(testing::HasSubstr("main.js")));
+}
+
 TEST_F(WindowLines, PhpHasThem) {
   if (!deployment::is_installed("php")) GTEST_SKIP() << "needs the runtime of php";
   file("app/main.php", R"(<?php $wire = fsockopen('cache', 6379);
