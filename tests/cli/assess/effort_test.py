@@ -23,10 +23,10 @@ class Case(unittest.TestCase):
         self.app, self.cache = self.top / "app", self.top / "cache"
         shutil.copytree(Path(__file__).parent / "workers", self.app)
 
-    def start(self, *arguments, **variables):
+    def start(self, *arguments, stderr=subprocess.PIPE, **variables):
         process = self.enterContext(subprocess.Popen(
             [LOCKSTEP, *arguments], cwd=self.app, text=True, stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
+            stderr=stderr,
             env={"PATH": "/usr/bin:/bin", "LOCKSTEP_CACHE": self.cache, **variables}))
         self.addCleanup(process.kill)
         return process
@@ -243,8 +243,11 @@ class Copies(Case):
             return subprocess.run(f"grep -qs '{self.app}/[s]low' /proc/[0-9]*/cmdline",
                                   shell=True).returncode == 0
         for number in signal.SIGINT, signal.SIGKILL:
-            test = self.start_slow_worker()
-            next(line for line in test.stderr if ", testing " in line)
+            # A pipe gets progress so rarely that a fast machine finishes the search first.
+            reader, terminal = os.openpty()
+            test = self.start_slow_worker(stderr=terminal)
+            os.close(terminal)
+            next(line for line in self.enterContext(open(reader)) if ", testing " in line)
             self.assertTrue(has_processes())
             test.send_signal(number)
             test.communicate()
