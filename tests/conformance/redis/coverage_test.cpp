@@ -128,8 +128,8 @@ TEST_F(RedisCoverage, EachRealLuaFunctionExists) {
 
 TEST_F(RedisCoverage, InfoAndClientInfoHaveOnlyRealFieldsWithRealValues) {
   const std::set<std::string> of_one_process = {
-      "os",   "run_id", "tcp_port", "server_time_usec", "uptime_in_seconds", "id",
-      "addr", "laddr",  "age"};
+      "os",    "run_id", "tcp_port", "server_time_usec", "uptime_in_seconds", "id", "addr",
+      "laddr", "age",    "idle"};
   RealServer real;
   SimulatedServer simulated;
   for (const Words& command : {Words{"SET", "k", "v"}, Words{"CLIENT", "SETNAME", "me"}}) {

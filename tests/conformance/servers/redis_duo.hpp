@@ -43,6 +43,10 @@ class Duo {
       if (ask(2, "ROLE").find("connected") != std::string::npos) break;
       pass(std::chrono::milliseconds(10));
     }
+    // After a diskless sync, the master streams nothing until the replica's next acknowledgment,
+    // which can take a second. WAIT covers that only after a write.
+    ask(1, "SET synced 1");
+    ask(1, "DEL synced");
     ask(1, "WAIT 1 5000");
   }
 };

@@ -19,8 +19,8 @@ class SameReplica : public testing::Test {
 TEST_F(SameReplica, HidesAnExpiredKeyAndCountsItUntilItsMasterIsAskedForIt) {
   play_on_both([](Duo& duo) {
     duo.ask(1, "SET k v PX 400");
-    duo.ask(1, "WAIT 1 5000");
     duo.leave_expired_keys();
+    duo.ask(1, "WAIT 1 5000");
     duo.pass(milliseconds(900));
     Answers answers{duo.ask(2, "GET k"), duo.ask(2, "TTL k"), duo.ask(2, "EXISTS k"),
                     duo.ask(2, "DBSIZE"), duo.ask(1, "DBSIZE")};
