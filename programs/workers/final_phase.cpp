@@ -54,8 +54,11 @@ bool WorkerCluster::run_after_faults(Duration) {
 }
 
 void WorkerCluster::follow_waiters() {
-  for (auto& [node, client] : clients_) {
-    if (world_->node(node).state() == sim::NodeState::up) note_wait(client, false);
+  for (auto& [id, client] : clients_) {
+    // A crashed node is up again before its program is. Nothing would end a wait of the old one.
+    const sim::Node& node = world_->node(id);
+    if (node.state() == sim::NodeState::up && node.incarnation() == client.incarnation)
+      note_wait(client, false);
   }
   world_->call_at(now() + time_between_looks, [this] { follow_waiters(); });
 }

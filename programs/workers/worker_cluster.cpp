@@ -158,6 +158,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   watch_shared_files();
   Client& client = clients_.at(env.id());
   client.session = std::make_unique<WorkerSession>(env, process, *host_);
+  client.incarnation = world_->node(env.id()).incarnation();
   client.reader = protocols::ProtocolReader();
   client.finished = false;
   tails_.erase(env.id());

@@ -110,7 +110,8 @@ class WorkerCluster : public Guests {
  private:
   struct Client {
     locks::UnfinishedClient seen;
-    std::unique_ptr<WorkerSession> session{};  // null between two processes
+    std::unique_ptr<WorkerSession> session{};  // null between two processes, except after a crash
+    std::uint64_t incarnation = 0;             // of the node, when the session began
     protocols::ProtocolReader reader{};
     Duration restart_delay{};
     bool finished = false;
