@@ -116,6 +116,35 @@ class ClosestLock {
   std::map<std::uint32_t, Claim> claims_;
 };
 
+/// The holds of locks whose names differ only in their IDs. The lock of a job is held once, so only
+/// other jobs show which of the requests before that hold were about it.
+class Siblings {
+ public:
+  void add(const std::string& lock, const LeadUp& lead_up) {
+    std::set<std::uint32_t> shapes;
+    for (const Event* request : std::views::reverse(lead_up.requests)) {
+      if (!shapes.insert(hash_of_shape(*request)).second) continue;
+      ++holds_after_shape_[hash_of_shape(*request)];
+      locks_after_subject_[hash_of_subject(*request)].insert(lock);
+    }
+    visible_holds_ += shapes.empty() ? 0U : 1U;
+  }
+
+  /// False for the poll of a queue, which precedes other jobs too, and for a program's start or
+  /// housekeeping, which precedes few of them.
+  bool may_be_about(const std::string& lock, const Event& request) const {
+    if (2 * holds_after_shape_.at(hash_of_shape(request)) <= visible_holds_) return false;
+    const auto locks = locks_after_subject_.find(hash_of_subject(request));
+    return locks == locks_after_subject_.end() || locks->second == std::set{lock};
+  }
+
+ private:
+  std::size_t visible_holds_ = 0;
+  std::map<std::uint32_t, std::size_t> holds_after_shape_;
+  /// A client may try several jobs in turn, so only the last request of each shape counts.
+  std::map<std::uint32_t, std::set<std::string>> locks_after_subject_;
+};
+
 }  // namespace
 
 std::set<std::string> data_of(const Event& event) {
@@ -132,16 +161,23 @@ std::set<std::string> data_of(const Event& event) {
 LockUses learn_lock_uses(const Record& record, const EventLog& log) {
   LockUses uses;
   ClosestLock closest;
-  for (const auto& [lock, lead_ups] : lead_ups_by_lock(record, log)) {
+  const auto all_lead_ups = lead_ups_by_lock(record, log);
+  std::map<std::string, Siblings> siblings;  // by their name without IDs
+  for (const auto& [lock, lead_ups] : all_lead_ups) {
+    for (const LeadUp& lead_up : lead_ups) siblings[without_ids(lock)].add(lock, lead_up);
+  }
+  for (const auto& [lock, lead_ups] : all_lead_ups) {
     const std::set<std::string>& data = uses[lock].data = data_of_lock(lead_ups);
     const auto is_of_lock = [&](const std::string& object) { return data.contains(object); };
     const bool has_first = std::ranges::any_of(lead_ups, &LeadUp::is_first);
     // A lock with an ID in its name may have siblings that this run has not seen.
     const bool may_have_siblings = without_ids(lock) != lock;
+    const Siblings& family = siblings.at(without_ids(lock));
     for (const LeadUp& lead_up : lead_ups) {
       if (has_first && !lead_up.is_first) continue;
       for (std::size_t distance = 0; const Event* request : std::views::reverse(lead_up.requests)) {
         if (std::ranges::none_of(data_of(*request), is_of_lock)) continue;
+        if (lead_ups.size() == 1 && !family.may_be_about(lock, *request)) continue;
         closest.add(hash_of_subject(*request), lock, ++distance);
         if (!may_have_siblings) closest.add(hash_of_shape(*request), lock, distance);
       }

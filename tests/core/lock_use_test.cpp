@@ -87,6 +87,26 @@ TEST_F(UsedLock, AnAttemptAtAnUnseenSiblingIsNotOneAtTheKnownLock) {
   EXPECT_EQ(lock_of(sends(1, "SETNX", "order:2", 5s)), "none");
 }
 
+TEST_F(UsedLock, ThePollOfAQueueAndHousekeepingAreNoAttemptsAtAJob) {
+  sends(0, "LPOP", "queue", 1s);
+  const Event housekeeping = sends(0, "EXPIRE", "leader", 1500ms);
+  holds(0, "job-1", 2s, 3s);
+  const Event poll = sends(0, "LPOP", "queue", 4s);
+  holds(0, "job-2", 5s, 6s);
+  EXPECT_EQ(lock_of(housekeeping), "none");
+  EXPECT_EQ(lock_of(poll), "none");
+}
+
+TEST_F(UsedLock, AClientThatTriesEachJobInTurnAttemptsEach) {
+  const Event first = sends(0, "SETNX", "job:1", 1s);
+  holds(0, "job-1", 2s, 9s);
+  sends(1, "SETNX", "job:1", 3s);
+  const Event second = sends(1, "SETNX", "job:2", 4s);
+  holds(1, "job-2", 5s, 9s);
+  EXPECT_EQ(lock_of(first), "job-1");
+  EXPECT_EQ(lock_of(second), "job-2");
+}
+
 TEST_F(UsedLock, AClientWaitsToBeWokenOnlyWhileItsRequestOrSubscriptionLasts) {
   sends(1, "SETNX", "key", 1s);
   sends(1, "BLPOP", "key", 3s).answered = WorldTime(5s);
