@@ -33,10 +33,13 @@ class AppDrafts : public ScratchFolder {
     const std::string search_path = std::getenv("PATH");
     ::setenv("PATH", path(".tools").c_str(), 1);
     const Checked<AppDraft> app = draft_app(path(""), "");
-    ::setenv("PATH", search_path.c_str(), 1);
     EXPECT_TRUE(app);
     std::string text = app ? text_of_draft(*app) : "";
+    // Loading refuses a service that is not installed, and `./dev test` does not install MySQL.
+    install(".servers", {"mysqld", "mysql"});
+    ::setenv("PATH", (path(".servers") + ":" + search_path).c_str(), 1);
     const auto loaded = deployment::load_deployment({text, path("")});
+    ::setenv("PATH", search_path.c_str(), 1);
     EXPECT_TRUE(loaded) << loaded.error().text << "\n" << text;
     return text;
   }
