@@ -41,6 +41,12 @@ enum class GapKind : std::uint8_t {
   missing_shard,
   failed_server,
   possible_deadlock,
+  open_entry,
+  untested_request,
+  untested_lock,
+  missing_runs,
+  unseen_write,
+  failed_undo,
   unspecified  // The test.json of an earlier release does not name its gap.
 };
 
@@ -83,6 +89,12 @@ inline constexpr auto gap_table = std::to_array<GapType>({
     {GapKind::missing_shard, "missing-shard"},
     {GapKind::failed_server, "failed-server"},
     {GapKind::possible_deadlock, "possible-deadlock"},
+    {GapKind::open_entry, "open-entry"},
+    {GapKind::untested_request, "untested-request"},
+    {GapKind::untested_lock, "untested-lock"},
+    {GapKind::missing_runs, "missing-runs"},
+    {GapKind::unseen_write, "unseen-write"},
+    {GapKind::failed_undo, "failed-undo"},
     {GapKind::unspecified, "unspecified"},
 });
 

@@ -22,6 +22,7 @@
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/workers/slow_runs.hpp"
+#include "reports/assess/ledger_gaps.hpp"
 
 namespace lockstep {
 namespace {
@@ -120,6 +121,7 @@ class TestRun {
     if (!plan_->type().is_program)
       recommend_locks(job_, finished, pool_, [this] { return has_used(explain_percent); });
     check_margins(report);
+    std::ranges::move(reports::gaps_of(report.ledger), std::back_inserter(report.gaps));
     warn_about_time(report);
     finished.search = findings;
     report.first_bug = progress_.first_bug();

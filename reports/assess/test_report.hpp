@@ -12,6 +12,7 @@
 
 #include "core/finding.hpp"
 #include "core/gap.hpp"
+#include "core/ledger.hpp"
 #include "core/margin.hpp"
 #include "core/race_rank.hpp"
 #include "reports/assess/endpoint_coverage.hpp"
@@ -112,6 +113,7 @@ struct TestReport {
   std::uint64_t tested_overlaps = 0;
   std::uint64_t experiments = 0;  // of that search
   Endpoints endpoints{};          // empty without a recording and an OpenAPI file
+  Ledger ledger{};                // Its untested entries are among the gaps.
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Only races can share

@@ -67,6 +67,7 @@ void report_endpoints(const TestJob& job, const assess::Findings& findings,
   const RecordingNotes& notes = job.recording;
   report.gaps.insert(report.gaps.begin(), notes.gaps.begin(), notes.gaps.end());
   report.warnings.insert(report.warnings.begin(), notes.warnings.begin(), notes.warnings.end());
+  report.ledger.add(notes.ledger);
   if (!runs_deployment(job.options.base) || job.has_only_saved_runs) return;
   const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
   if (!loaded || (notes.endpoints.empty() && (*loaded)->openapi.empty())) return;

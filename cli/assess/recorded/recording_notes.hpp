@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/gap.hpp"
+#include "core/ledger.hpp"
 #include "reports/assess/endpoint_coverage.hpp"
 
 namespace lockstep {
@@ -14,6 +14,7 @@ struct RecordingNotes {
   std::vector<std::string> warnings{};
   std::vector<Gap> gaps{};
   reports::Endpoints endpoints{};  // None is `raced` yet.
+  Ledger ledger{};
 };
 
 }  // namespace lockstep
