@@ -29,30 +29,30 @@ constexpr std::array<std::string_view, 6> ledger_kind_names{"saved-finding", "lo
                                                             "overlap",       "lock", "run"};
 
 /// An entry that gets several results keeps the last of these.
-enum class Standing : std::uint8_t { not_tested, held, excused, violated };
+enum class LedgerStatus : std::uint8_t { not_tested, held, excused, violated };
 
-/// In test.json, in the order of Standing.
-constexpr std::array<std::string_view, 4> standing_names{"not-tested", "held", "excused",
-                                                         "violated"};
+/// In test.json, in the order of LedgerStatus.
+constexpr std::array<std::string_view, 4> ledger_status_names{"not-tested", "held", "excused",
+                                                              "violated"};
 
 struct LedgerEntry {
-  Standing result = Standing::not_tested;
+  LedgerStatus result = LedgerStatus::not_tested;
   /// Why it cannot count as held. Its text completes "... was not tested, because".
   std::optional<Gap> obstacle{};
 
-  Standing standing() const {
-    return obstacle && result == Standing::held ? Standing::not_tested : result;
+  LedgerStatus status() const {
+    return obstacle && result == LedgerStatus::held ? LedgerStatus::not_tested : result;
   }
   bool operator==(const LedgerEntry&) const = default;
 };
 
-class Ledger {
+class TestLedger {
  public:
   /// Adds the entry as not tested, unless it exists. The other methods add it too.
   void expect(const LedgerKey& key) { entries_.try_emplace(key); }
   /// Only the user's own `skip` or `[accept]` may excuse an entry.
-  void settle(const LedgerKey& key, Standing result) {
-    Standing& known = entries_[key].result;
+  void settle(const LedgerKey& key, LedgerStatus result) {
+    LedgerStatus& known = entries_[key].result;
     known = std::max(known, result);
   }
   /// The entry no longer counts as held, whatever else passes. It keeps its first obstacle.
@@ -60,7 +60,7 @@ class Ledger {
     std::optional<Gap>& known = entries_[key].obstacle;
     if (!known) known = std::move(obstacle);
   }
-  void add(const Ledger& other) {
+  void add(const TestLedger& other) {
     for (const auto& [key, entry] : other.entries_) {
       settle(key, entry.result);
       if (entry.obstacle) obstruct(key, *entry.obstacle);
@@ -68,7 +68,7 @@ class Ledger {
   }
 
   const std::map<LedgerKey, LedgerEntry>& entries() const { return entries_; }
-  bool operator==(const Ledger&) const = default;
+  bool operator==(const TestLedger&) const = default;
 
  private:
   std::map<LedgerKey, LedgerEntry> entries_;

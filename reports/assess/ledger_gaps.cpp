@@ -41,10 +41,10 @@ Gap gap_of(const UntestedEntries& entries) {
 
 }  // namespace
 
-std::vector<Gap> gaps_of(const Ledger& ledger) {
+std::vector<Gap> gaps_of(const TestLedger& ledger) {
   std::vector<UntestedEntries> groups;
   for (const auto& [key, entry] : ledger.entries()) {
-    if (entry.standing() != Standing::not_tested) continue;
+    if (entry.status() != LedgerStatus::not_tested) continue;
     const UntestedEntries alone{key.kind, entry.obstacle};
     auto group = std::ranges::find_if(groups, [&](const UntestedEntries& one) {
       return one.kind == alone.kind && one.obstacle == alone.obstacle;

@@ -8,6 +8,6 @@
 namespace lockstep::reports {
 
 /// One gap for all entries of one kind that have the same obstacle.
-std::vector<Gap> gaps_of(const Ledger& ledger);
+std::vector<Gap> gaps_of(const TestLedger& ledger);
 
 }  // namespace lockstep::reports

@@ -113,7 +113,7 @@ struct TestReport {
   std::uint64_t tested_overlaps = 0;
   std::uint64_t experiments = 0;  // of that search
   Endpoints endpoints{};          // empty without a recording and an OpenAPI file
-  Ledger ledger{};                // Its untested entries are among the gaps.
+  TestLedger ledger{};            // Its untested entries are among the gaps.
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Only races can share

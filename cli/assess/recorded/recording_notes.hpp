@@ -14,7 +14,7 @@ struct RecordingNotes {
   std::vector<std::string> warnings{};
   std::vector<Gap> gaps{};
   reports::Endpoints endpoints{};  // None is `raced` yet.
-  Ledger ledger{};
+  TestLedger ledger{};
 };
 
 }  // namespace lockstep
