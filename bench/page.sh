@@ -17,7 +17,7 @@ default_sweep() {
   local TIMEFORMAT='| %2R s | %2U s | %2S s |'
   printf '| Wall time | User time | System time |\n|--:|--:|--:|\n'
   for _ in 1 2 3; do
-    { time "$build/lockstep" sweep redlock >/dev/null 2>&1; } 2>&1
+    { time "$build/lockstep" sweep redlock >/dev/null 2>&1 || [[ $? == 1 ]]; } 2>&1
   done
 }
 

@@ -60,6 +60,9 @@ struct Dispatch {
   Checked<ExitCode> operator()(const VersionRequest& r) const { return version(r, context); }
   Checked<ExitCode> operator()(const HelpRequest& r) const { return show_help(r, context); }
   Checked<ExitCode> operator()(const CompleteRequest& r) const { return complete_word(r, context); }
+  Checked<ExitCode> operator()(const CheckAwaitsRequest& r) const {
+    return check_awaits(r, context);
+  }
 };
 
 /// Applies the global options and the aliases. Plugins must be loaded first.

@@ -134,6 +134,8 @@ class CommandParser {
 
 Checked<Request> read_command_line(std::vector<std::string> args) {
   if (!args.empty() && args.front() == "--version") return Request{VersionRequest{}};
+  if (args.size() == 2 && args.front() == "__check-awaits")
+    return Request{CheckAwaitsRequest{args.back()}};
   if (!args.empty() && args.front() == "__complete") {
     args.erase(args.begin());
     return Request{CompleteRequest{std::move(args)}};

@@ -153,7 +153,7 @@ struct EnvelopeRequest {
   ScenarioRequest scenario;
   std::string x;
   std::string y;
-  std::string property = "belief-exclusion";
+  std::string property;  // empty: two holders and damaged data
   std::uint64_t seeds = 20;
   std::uint64_t columns = 16;
   OutputFolder output;
@@ -257,6 +257,9 @@ struct HelpRequest {
 struct CompleteRequest {
   std::vector<std::string> words;  // after "lockstep"; the cursor is at the end of the last one
 };
+struct CheckAwaitsRequest {
+  std::string file;  // preprocessed C++
+};
 struct LessonRequest {
   std::string name;  // empty: list them
   bool markdown = false;
@@ -273,7 +276,7 @@ struct Request {
                CompareRequest, VersusRequest, OpenRequest, PlaygroundRequest, OddsRequest,
                EnvelopeRequest, ReplayRequest, CheckRequest, ExplainRequest, NewRequest,
                ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest,
-               TestRequest, HelpRequest, CompleteRequest, InitRequest>
+               TestRequest, HelpRequest, CompleteRequest, InitRequest, CheckAwaitsRequest>
       verb{};
   std::vector<std::string> plugins{};
   bool json = false;

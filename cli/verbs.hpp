@@ -57,6 +57,7 @@ Checked<ExitCode> write_new(const NewRequest& request, VerbContext context);
 Checked<ExitCode> write_manual(const ManualRequest& request, VerbContext context);
 Checked<ExitCode> show_help(const HelpRequest& request, VerbContext context);
 Checked<ExitCode> complete_word(const CompleteRequest& request, VerbContext context);
+Checked<ExitCode> check_awaits(const CheckAwaitsRequest& request, const VerbContext& context);
 Checked<ExitCode> lesson(const LessonRequest& request, VerbContext context);
 Checked<ExitCode> doctor(const DoctorRequest& request, VerbContext context);
 Checked<ExitCode> version(const VersionRequest& request, VerbContext context);

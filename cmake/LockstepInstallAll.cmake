@@ -18,7 +18,8 @@ if(CMAKE_SYSROOT)
     string(REPLACE \"${CMAKE_SYSROOT}\" \"\" text \"\${text}\")
     file(WRITE \"\${exported}\" \"\${text}\")")
 endif()
-install(FILES ${PROJECT_SOURCE_DIR}/cmake/LockstepProject.cmake DESTINATION ${package})
+install(FILES ${PROJECT_SOURCE_DIR}/cmake/LockstepProject.cmake
+  ${PROJECT_SOURCE_DIR}/cmake/checked_compile.sh DESTINATION ${package})
 install(FILES ${LOCKSTEP_VERSION_HEADER} DESTINATION include/lockstep)
 
 # The manual and the completions are what the command itself says. Whoever builds the command has

@@ -121,7 +121,7 @@ lockstep_unity_group(reports html/matrix_page html/timeline_data
   text/sweep_text text/text wording/plain)
 lockstep_unity_group(harness contained contention directed_faults distrust draw plug_in problems
   quorum recorder
-  recorder_store recorder_trace run shrink analysis/counterfactual analysis/envelope injection/aim
+  recorder_store recorder_trace run shrink analysis/counterfactual injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
   isolation/packet matrix/fencing search/exhaust search/state_count search/strategies/random

@@ -4,6 +4,7 @@
 
 #include "backends/backend.hpp"
 #include "harness/injection/cluster_faults.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/stroke.hpp"
@@ -11,17 +12,24 @@
 namespace lockstep {
 namespace {
 
+/// The kind of that name. A narrower name has its own way to draw a fault.
+FaultKind drawn_kind(const std::string& name) {
+  FaultKind kind = *find_fault_kind(kinds_behind(name).front());
+  if (const NamedFault* named = find_named_fault(name)) kind.draw = named->draw;
+  return kind;
+}
+
 /// The kinds that this seed uses: each with an even chance, at least one.
-std::vector<const FaultKind*> choose_kinds(const DrawOptions& options, Random random) {
-  std::vector<const FaultKind*> kinds;
+std::vector<FaultKind> choose_kinds(const DrawOptions& options, Random random) {
+  std::vector<FaultKind> all;
+  std::vector<FaultKind> kinds;
   for (const std::string& name : options.faults) {
-    const FaultKind* kind = find_fault_kind(name);
-    const bool in = !options.swarm || random.below(2) == 0;
-    if (in) kinds.push_back(kind);
+    FaultKind kind = drawn_kind(name);
+    if (kind.draw == nullptr) continue;  // calm_scenario() has added the failover.
+    if (!options.swarm || random.below(2) == 0) kinds.push_back(kind);
+    all.push_back(std::move(kind));
   }
-  if (kinds.empty() && !options.faults.empty()) {
-    kinds.push_back(find_fault_kind(random.pick(options.faults)));
-  }
+  if (kinds.empty() && !all.empty()) kinds.push_back(random.pick(all));
   return kinds;
 }
 
@@ -101,7 +109,7 @@ Scenario with_cluster_faults(Scenario scenario, const DrawOptions& options, cons
   for (const std::string& name : draw_episodes(scenario, options.faults, root.fork(5))) {
     // Only a cluster that names a process has one that is worth pausing by default.
     if (name == "process-pause" && options.faults == cluster_fault_kinds()) continue;
-    Fault fault = find_fault_kind(name)->draw(random, cluster, scenario.duration);
+    Fault fault = drawn_kind(name).draw(random, cluster, scenario.duration);
     round(fault);
     if (fault.when.step.empty()) {
       fault.when = {.step = std::string(ready_step), .after = fault.when.at - WorldTime{}};
@@ -134,6 +142,7 @@ Scenario calm_scenario(const DrawOptions& options, std::uint64_t seed) {
   scenario.seed = seed;
   fill_defaults(scenario);
   if (options.swarm) vary_workload(scenario, Random(seed, "draw").fork(1));
+  prepare_for_named_faults(scenario, options, Random(seed, "draw").fork(7));
   return scenario;
 }
 
@@ -156,7 +165,7 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
   const Backend& backend = *find_backend(scenario.lock);
   for (std::int64_t i = 0; i < count; ++i) {
     Random own = root.fork(100 + static_cast<std::uint64_t>(i));
-    const FaultKind* kind = own.pick(kinds);
+    const FaultKind* kind = &own.pick(kinds);
     Fault fault = kind->draw(own, cluster, scenario.duration);
     round(fault);
     if (kind->strikes_at != nullptr) {

@@ -217,7 +217,7 @@ foreach(shell bash zsh zsh-installed fish)
 endforeach()
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::deployment)  # It replays the fuzzers' corpus.
-lockstep_test(architecture)
+lockstep_test(architecture DEPENDS lockstep::formats)
 lockstep_script_test(ReleaseCheck.RunsEachPartAndReportsItsResult architecture 180
   architecture/release_check_test.py)
 lockstep_script_test(Lint.ChecksTheFilesThatAChangeAffects architecture 180

@@ -21,6 +21,7 @@
 #include "core/program_settings.hpp"
 #include "harness/assess/experiments/warm_up.hpp"
 #include "harness/catalog/defects.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -70,6 +71,7 @@ Checked<void> select_faults(TestJob& job) {
     assess::FaultSelection one = selection_of(fault);
     job.selection.risks.merge(one.risks);
     job.selection.kinds.merge(one.kinds);
+    job.selection.sides.merge(one.sides);
     job.selection.has_power_loss |= one.has_power_loss;
     job.selection.risks.emplace(FaultId::contention);
   }
@@ -166,6 +168,13 @@ assess::FaultSelection selection_of(const std::string& fault) {
   } else {
     for (std::string& kind : translate_fault(fault, &FaultAliases::kinds))
       selection.kinds.insert(std::move(kind));
+  }
+  for (const std::string& name : drawn_faults({fault})) {
+    const NamedFault* const named = find_named_fault(name);
+    for (const std::string& kind : kinds_behind(name)) {
+      if (named == nullptr || named->hits_client) selection.sides.emplace(kind, true);
+      if (named == nullptr || !named->hits_client) selection.sides.emplace(kind, false);
+    }
   }
   return selection;
 }

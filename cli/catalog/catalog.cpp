@@ -249,8 +249,8 @@ const std::vector<Topic>& all_topics() {
        "rejects. Choose one with `--resource`.",
        resource_entries},
       {"properties", "property", "Properties",
-       "Lockstep checks every property that applies to a run. The lock's guarantees decide the "
-       "exit code, unless you name properties with `--require`.",
+       "Lockstep checks every property that applies to a run. The lock's guarantees and the "
+       "properties of the data decide the exit code, unless you name properties with `--require`.",
        property_entries},
       {"risks", "risk", "Risks",
        "A risk is a condition that a lock's design cannot tolerate. `lockstep test` fails for each "

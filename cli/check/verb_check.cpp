@@ -147,6 +147,12 @@ bool nothing_succeeded(const Incident& incident) {
                               [](const Operation& one) { return one.outcome() == OpType::ok; });
 }
 
+/// A history in which nothing succeeded cannot pass.
+Status status_of_check(Incident& incident, Status found) {
+  const Status status = decide_status(incident, found);
+  return status == Status::holds && nothing_succeeded(incident) ? Status::unknown : status;
+}
+
 /// A command that adds the missing patterns, if the lack of them leaves the result undecided.
 std::string advice_of(const CheckCase& checked, const Judgement& judgement, VerbContext context) {
   if (judgement.status != Status::unknown || checked.file().advice.empty()) return {};
@@ -328,7 +334,7 @@ Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
   if (skew || checked.recorded.clocks || !checked.request.output.empty() || is_incident(checked)) {
     incident.holdings = holdings_of(*operations, checked.same_clock());
   }
-  judged->status = decide_status(incident, judged->status);
+  judged->status = status_of_check(incident, judged->status);
   if (!checked.request.output.empty()) {
     const Checked<void> saved = write_check_output(incident, *judged, *exported, context);
     if (!saved) return complain(saved.error());
@@ -344,7 +350,7 @@ ExitCode print_streamed_result(const CheckCase& checked, VerbContext context) {
   Incident incident{checked, operations, {}};
   if (is_incident(checked)) incident.holdings = holdings;
   const Status found = holdings.overlaps.empty() ? Status::holds : Status::violated;
-  const Judgement judgement{.status = decide_status(incident, found), .findings = {}};
+  const Judgement judgement{.status = status_of_check(incident, found), .findings = {}};
   print_result(incident, judgement, context);
   return code_of(judgement.status);
 }

@@ -26,7 +26,10 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
   if (keep) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }
-  if (const Checked<void> ok = check_property(request.property); !ok) return complain(ok.error());
+  EnvelopeOptions options;
+  options.counts_damage = request.property.empty();
+  if (!request.property.empty()) options.property = request.property;
+  if (const Checked<void> ok = check_property(options.property); !ok) return complain(ok.error());
   const Checked<DrawOptions> base = drawing(request.scenario);
   if (!base) return complain(base.error());
   const Result<Axis> x = parse_axis(request.x, base->base);
@@ -39,8 +42,6 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
         "use two different parameters, such as --x pause=0..20s --y lease=1s..30s");
   }
   InterruptScope interrupt;
-  EnvelopeOptions options;
-  options.property = request.property;
   options.seeds = request.seeds;
   options.columns = static_cast<std::int64_t>(request.columns);
   options.bounds = bounds_of(request.scenario);

@@ -12,6 +12,7 @@
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
+#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
 #include "core/suggest.hpp"
 #include "formats/scenario/toml.hpp"
@@ -28,6 +29,22 @@ namespace {
 bool is_exhaustive_kind(const std::string& name) {
   return std::ranges::any_of(exhaustive_kinds(),
                              [&](const ExhaustKind& kind) { return kind.is_selected_by({name}); });
+}
+
+std::vector<std::string> exhaustive_names(const std::vector<std::string>& typed) {
+  std::vector<std::string> names;
+  for (const std::string& word : typed) {
+    for (const std::string& name :
+         is_exhaustive_kind(word) ? std::vector{word} : drawn_faults({word})) {
+      if (name == name_of(FaultId::failover)) {
+        // These are the faults that make a service fail over.
+        names.insert(names.end(), {"server-restart", "server-partition"});
+      } else {
+        names.push_back(is_exhaustive_kind(name) ? name : word);
+      }
+    }
+  }
+  return names;
 }
 
 Checked<void> check_names(const ExhaustRequest& request) {
@@ -56,6 +73,17 @@ std::vector<std::string> set_by_user(const ScenarioRequest& request) {
   return names;
 }
 
+/// A run without faults shows which properties of the data the workload has.
+std::vector<std::string> default_properties(const ExhaustOptions& options) {
+  std::vector<std::string> names = exhaustive_properties(options.base);
+  for (const Verdict& verdict : run_by_origin(options.base, options.bounds).verdicts) {
+    if (verdict.tested && is_damage(verdict.property, options.base.resource) &&
+        std::ranges::count(names, verdict.property) == 0)
+      names.push_back(verdict.property);
+  }
+  return names;
+}
+
 Checked<ExhaustOptions> options_of(const ExhaustRequest& request) {
   if (const Checked<void> known = check_names(request); !known) return complain(known.error());
   Checked<DrawOptions> drawn = drawing(request.scenario);
@@ -70,9 +98,9 @@ Checked<ExhaustOptions> options_of(const ExhaustRequest& request) {
   }
   options.faults = request.faults;
   options.kinds = request.kinds;
-  options.properties =
-      request.properties.empty() ? exhaustive_properties(options.base) : request.properties;
   options.bounds = bounds_of(request.scenario);
+  options.properties =
+      request.properties.empty() ? default_properties(options) : request.properties;
   options.workers = static_cast<unsigned>(request.workers);
   return options;
 }
@@ -244,13 +272,7 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
 
 Checked<ExitCode> place_faults(const ExhaustRequest& typed, VerbContext context) {
   ExhaustRequest request = typed;
-  request.kinds = translate_faults(typed.kinds, &FaultAliases::kinds, is_exhaustive_kind);
-  // A name such as "failover" also stands for kinds that this search does not have.
-  if (std::ranges::any_of(request.kinds, is_exhaustive_kind)) {
-    std::erase_if(request.kinds, [&](const std::string& kind) {
-      return !is_exhaustive_kind(kind) && std::ranges::count(typed.kinds, kind) == 0;
-    });
-  }
+  request.kinds = exhaustive_names(typed.kinds);
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }

@@ -78,14 +78,6 @@ void print_run(const RunRequest& request, const std::vector<std::string>& requir
   context.terminal.out << reports::tell(outcome, text, notes);
 }
 
-/// JUnit, SARIF and Markdown must fail for the same properties as the exit code.
-Outcome with_required_as_guarantees(Outcome outcome, const std::vector<std::string>& required) {
-  for (Verdict& verdict : outcome.verdicts) {
-    verdict.claimed = reports::decides_exit_code(verdict.property, verdict.claimed, required);
-  }
-  return outcome;
-}
-
 }  // namespace
 
 Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
@@ -115,10 +107,8 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const reports::Background background =
       needs_background ? background_of(timed.outcome, *saved) : reports::Background();
   const auto exported = write_exports(*exports, [&](const Report& report) {
-    if (required->empty() || report.write_checks == nullptr) {
-      return written(report, timed.outcome, background);
-    }
-    return report.write(with_required_as_guarantees(timed.outcome, *required));
+    return report.write_checks == nullptr ? written(report, timed.outcome, background)
+                                          : written_checks(report, timed.outcome, *required);
   });
   if (!exported) return complain(exported.error());
   if (keep) {

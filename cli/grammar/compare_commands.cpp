@@ -62,9 +62,12 @@ OptionGroups bind_envelope(Request& request) {
            Option{"--y", "NAME=RANGE", &envelope.y, "The second one, such as clock-drift=0..10%"}
                .required()
                .listed_in({"axes"}),
-           Option{"-p,--property", "NAME", &envelope.property, "The property that must pass"}
+           Option{"-p,--property", "NAME", &envelope.property, "The only property that must pass"}
+               .by_default("belief-exclusion, and undamaged data")
                .listed_in({"properties"}),
-           Option{"-n,--runs,--seeds", "N", &envelope.seeds, "Runs per point"}.range(1, 1'000'000),
+           Option{"-n,--runs,--seeds", "N", &envelope.seeds,
+                  "Random runs per point, besides those at the worst moments"}
+               .range(1, 1'000'000),
            Option{"--columns", "N", &envelope.columns, "Number of values on the x axis"}.range(
                1, 1000),
        }},

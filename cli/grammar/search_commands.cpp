@@ -26,9 +26,10 @@ OptionGroups bind_exhaust(Request& request) {
       basic_scenario_options(exhaust.scenario, "2", ""),
       {"Search",
        {
-           Option{"-f,--faults,--kinds", "FAULTS", name_or_count,
-                  "Kinds of fault to inject: pause, crash, delay, loss or clock-jump. A number "
-                  "means --max-faults"}
+           Option{
+               "-f,--faults,--kinds", "FAULTS", name_or_count,
+               "Kinds of fault to inject: gc-pause, crash, delay, loss or clock-jump, or narrower "
+               "names such as client-crash. A number means --max-faults"}
                .comma_separated()
                .by_default("all")
                .suggest({"pause", "crash", "delay", "loss", "clock-jump"}),
@@ -129,7 +130,8 @@ CommandGroup search_commands() {
           {"campaign",
            "Show the runs and failures in a campaign file",
            "A campaign is a sweep that records its runs in an SQLite file. Start one with "
-           "`lockstep sweep LOCK --campaign FILE`.",
+           "`lockstep sweep LOCK --campaign FILE`. The exit code is that of the whole sweep, and a "
+           "campaign with missing runs cannot pass.",
            {{"Show the counts and each distinct failure", "lockstep campaign night.sqlite"},
             {"Save a minimal case of each failure",
              "lockstep campaign night.sqlite --shrink -o failures"}},
@@ -137,7 +139,7 @@ CommandGroup search_commands() {
           {"merge",
            "Combine the shards of a campaign or a test",
            "The shards must come from the same sweep or test, and the same version of Lockstep. "
-           "For a test, the exit code is that of the whole test.",
+           "The exit code is that of the whole sweep or test.",
            {{"Merge two shards", "lockstep merge all.sqlite shard-1.sqlite shard-2.sqlite"},
             {"Add another shard later", "lockstep merge all.sqlite shard-3.sqlite"}},
            bind_merge},

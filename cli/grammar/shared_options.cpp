@@ -95,7 +95,7 @@ OptionGroup exit_code_options(std::string& expect, Words& required) {
       {
           Option{"--require", "PROPERTIES", &required, "Only these properties decide the exit code"}
               .comma_separated()
-              .by_default("the lock's guarantees")
+              .by_default("the lock's guarantees, and undamaged data")
               .listed_in({"properties"}),
           expect_option(expect),
       }};

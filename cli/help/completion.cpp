@@ -13,7 +13,7 @@
 #include "cli/libraries/setup.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/lesson.hpp"
-#include "harness/analysis/envelope.hpp"
+#include "harness/assess/experiments/envelope.hpp"
 #include "harness/matrix/columns.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "reports/wording/plain.hpp"

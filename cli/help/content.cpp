@@ -89,7 +89,8 @@ std::vector<Section> exit_code_sections() {
            exit_term(ExitCode::met, "Every check had the expected result."),
            exit_term(
                ExitCode::violation,
-               "A guarantee or a required property was violated, or `test` found a bug or a risk."),
+               "Data was damaged, a guarantee or a required property was violated, or `test` found "
+               "a bug or a risk."),
            exit_term(
                ExitCode::undecided,
                "No violation was found, but the result is inconclusive or nothing was tested."),
@@ -118,15 +119,16 @@ std::vector<Section> exit_code_sections() {
            {"UNKNOWN", "Too little was observed. The output says what is missing. Exit code 2."},
        }},
       {"Results of single properties",
-       "`run`, `sweep` and `check` report each property. The lock's own guarantees decide "
-       "their exit code, so a run can lose updates and exit with 0. `--require no-lost-update` "
-       "changes that. With `--expect violation`, a violation exits with 0 and a pass with 1.",
+       "`run`, `sweep` and `check` report each property. A run fails if it damages data, or "
+       "violates "
+       "one of the lock's guarantees. `--require` chooses other properties. "
+       "With `--expect violation`, a violation exits with 0 and a pass with 1.",
        {
            {"PASS", "The property was tested, and no violation was found."},
            {"FAIL", "The property was violated, and it decides the exit code."},
            {"WARN",
-            "The property was violated, but it does not decide the exit code. Data may be "
-            "damaged."},
+            "The property was violated, but it is not guaranteed and not about the data, or "
+            "`--require` leaves it out."},
            {"UNKNOWN", "The check is inconclusive. This does not count as a pass."},
            {"-", "The run did not test the property. This does not count as a pass."},
            {"INFO", "A metric, which cannot pass or fail."},

@@ -18,7 +18,6 @@ bool declares(const auto* owner, std::string_view name) {
 
 std::string resolve_fault_alias(const std::string& name) {
   if (find_fault_kind(name) != nullptr) return name;
-  if (name == "pause") return "gc-pause";
   return name == "default" ? std::string(default_faults_name) : name;
 }
 

@@ -9,7 +9,7 @@
 
 namespace lockstep {
 
-/// Returns "gc-pause" for "pause", and the default fault set's identifier for "default".
+/// Returns the default fault set's identifier for "default".
 std::string resolve_fault_alias(const std::string& name);
 
 /// Whether the scenario's lock or workload has a setting with exactly this name.

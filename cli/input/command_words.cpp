@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"
-#include "core/fault_name.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/default_faults.hpp"
@@ -33,9 +32,7 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
   flag("--resource", policy ? std::string(alias_of(*policy)) : request.resource);
   for (const std::string& service : request.services)
     flag("--service", deployment::without_secrets(service));
-  std::vector<std::string> names = request.faults;
-  for (std::string& name : names) name = shown_name_of_fault(name);
-  const std::string faults = fmt::format("{}", fmt::join(names, ","));
+  const std::string faults = fmt::format("{}", fmt::join(request.faults, ","));
   if (!faults.empty()) flag("--faults", faults == default_faults_name ? "default" : faults);
   flag("--fault-every", request.fault_every);
   flag("--clients", request.clients);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/grammar/command.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/matrix/columns.hpp"
 
 namespace lockstep {
@@ -64,6 +65,25 @@ std::vector<std::string> translate_faults(const std::vector<std::string>& names,
     all.insert(all.end(), others.begin(), others.end());
   }
   return all;
+}
+
+std::vector<std::string> drawn_faults(const std::vector<std::string>& words) {
+  std::vector<std::string> names;
+  for (const std::string& word : words) {
+    const std::vector<const FaultType*> rows = faults_named(word);
+    if (find_fault_kind(word) != nullptr || rows.empty()) {
+      names.push_back(word);
+      continue;
+    }
+    for (const FaultType* row : rows) {
+      // A late release is what a pause can lead to.
+      const std::string_view own =
+          row->id == FaultId::late_release ? name_of(FaultId::pause) : row->name;
+      const std::string_view name = find_named_fault(own) != nullptr ? own : row->aliases.kinds;
+      if (std::ranges::count(names, name) == 0) names.emplace_back(name);
+    }
+  }
+  return names;
 }
 
 std::vector<std::string> all_fault_names() {

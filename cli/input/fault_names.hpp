@@ -21,6 +21,10 @@ std::vector<std::string> translate_faults(const std::vector<std::string>& names,
                                           std::string_view FaultAliases::* list,
                                           bool (*is_known)(const std::string& name));
 
+/// The words of `--faults` as DrawOptions::faults has them: kinds, and names that are narrower than
+/// their kinds. An unknown word stays as it is.
+std::vector<std::string> drawn_faults(const std::vector<std::string>& words);
+
 std::vector<std::string> all_fault_names();
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
 #pragma once
-// --require: the properties that decide the exit code, instead of the lock's guarantees.
+// --require: the properties that decide the exit code, instead of the default ones.
 
 #include <string>
 #include <vector>

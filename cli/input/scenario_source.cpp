@@ -21,6 +21,7 @@
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/injection/cluster_faults.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -278,7 +279,7 @@ Checked<void> check_faults(const std::vector<std::string>& faults) {
                        "--faults " + name, "use it alone, or name each fault");
   }
   for (const std::string& fault : faults) {
-    if (find_fault_kind(fault) != nullptr) continue;
+    if (find_fault_kind(fault) != nullptr || find_named_fault(fault) != nullptr) continue;
     return wrong_usage(fmt::format("unknown fault \"{}\"", fault), "--faults " + fault,
                        advice_for_fault(fault));
   }
@@ -302,6 +303,11 @@ std::vector<std::string> given_in(const ScenarioRequest& request, const Scenario
   if (request.duration) given.emplace_back("duration");
   for (const std::string& setting : request.settings) {
     given.push_back(resolve_setting_alias(setting.substr(0, setting.find('=')), base));
+  }
+  // A named fault may change a lock's default settings, but not those of a scenario.
+  if (find_backend(request.lock) == nullptr &&
+      std::ranges::any_of(request.faults, find_named_fault)) {
+    for (const Settings::Entry& entry : base.lock_settings.entries()) given.push_back(entry.name);
   }
   return given;
 }
@@ -333,9 +339,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
   if (!project) return complain(project.error());
   ScenarioRequest request = with_project(as_typed, *project);
   for (std::string& fault : request.faults) fault = resolve_fault_alias(fault);
-  request.faults =
-      translate_faults(request.faults, &FaultAliases::kinds,
-                       [](const std::string& name) { return find_fault_kind(name) != nullptr; });
+  request.faults = drawn_faults(request.faults);
   Checked<Scenario> scenario = starting_point(request);
   if (!scenario) return complain(scenario.error());
   Checked<void> ok;
@@ -352,15 +356,15 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
     return wrong_usage(names_field ? problem.what : problem.where + ": " + problem.what,
                        std::string(flag_of(problem.where)));
   }
-  for (const std::string& fault : request.faults) {
-    const std::string harmless = harmless_to(*scenario, fault);
-    if (!harmless.empty()) return wrong_usage(harmless, "--faults " + fault);
-  }
   DrawOptions options;
   options.base = std::move(*scenario);
   options.faults = kinds_of(request, options.base);
   options.given = given_in(request, options.base);
   options.swarm = request.swarm;
+  for (const std::string& fault : request.faults) {
+    const std::string why = why_impossible(options, fault);
+    if (!why.empty()) return wrong_usage(why, "--faults " + fault);
+  }
   if (request.fault_every) {
     if (options.faults.empty()) {
       return wrong_usage("--fault-every needs faults to inject",
@@ -411,8 +415,7 @@ FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
   const Backend* backend = find_backend(scenario.lock);
   const Workload* workload = find_workload(scenario.workload);
   for (Fault& fault : scenario.faults) {
-    const std::string kind = resolve_fault_alias(fault.kind);
-    if (find_fault_kind(kind) != nullptr) fault.kind = kind;
+    if (fault.kind == "pause" && find_fault_kind(fault.kind) == nullptr) fault.kind = "gc-pause";
   }
   std::vector<RawSetting> lock_settings = file.lock_settings;
   for (RawSetting& setting : lock_settings) {

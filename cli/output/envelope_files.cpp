@@ -104,9 +104,10 @@ std::vector<std::string> notes_on(const EnvelopeReport& report) {
 std::string tell(const EnvelopeReport& report) {
   const Envelope& envelope = report.envelope;
   std::string text = fmt::format(
-      "{}\n\n{}, {}: {} per point, {} in total\n"
+      "{}\n\n{}, {}{}: the worst moments and {} per point, {} in total\n"
       "  . safe   # unsafe   ? unknown   - invalid scenario   ~ between tested points\n\n",
       reports::wrapped(lead_of(report), 0, 80), report.base.lock, report.options.property,
+      report.options.counts_damage ? " and data" : "",
       reports::counted(report.options.seeds, "run"), reports::grouped(envelope.runs));
   text += map_of(envelope) + "\n";
   for (const EnvelopeColumn& column : envelope.columns) {
@@ -156,12 +157,10 @@ std::vector<OutputFile> files_of(const EnvelopeReport& report) {
   const Envelope& envelope = report.envelope;
   if (const EnvelopeColumn* column = column_with_line(envelope)) {
     const EnvelopeLine line = lines_of(*column).front();
-    const auto at = [&](std::int64_t y) {
-      return write_scenario(
-          scenario_at(report.base, envelope.x, column->x, envelope.y, y, line.seed));
-    };
-    files.push_back({"safe.toml", at(line.safe)});
-    files.push_back({"unsafe.toml", at(line.unsafe)});
+    const Scenario safe =
+        scenario_at(report.base, envelope.x, column->x, envelope.y, line.safe, line.seed);
+    files.push_back({"safe.toml", write_scenario(safe)});
+    if (column->unsafe_run) files.push_back({"unsafe.toml", write_scenario(*column->unsafe_run)});
   }
   return files;
 }

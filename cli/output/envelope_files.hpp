@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/output/folder.hpp"
-#include "harness/analysis/envelope.hpp"
+#include "harness/assess/experiments/envelope.hpp"
 
 namespace lockstep {
 

@@ -92,7 +92,8 @@ std::string lead_of(const EnvelopeReport& report) {
       return std::ranges::find(column.stretches, state, &Stretch::state) != column.stretches.end();
     });
   };
-  const std::string what = reports::describe_violation(report.options.property);
+  const std::string what = reports::describe_violation(report.options.property) +
+                           (report.options.counts_damage ? ", or data is damaged" : "");
   const bool open = envelope.undecided() || envelope.interrupted;
   if (!seen(PointState::unsafe)) {
     if (!seen(PointState::safe)) return "The result is unknown at every point.";

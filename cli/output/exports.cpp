@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include "cli/output/file.hpp"
+#include "core/damage.hpp"
 #include "core/suggest.hpp"
+#include "reports/text/answer.hpp"
 
 namespace lockstep {
 namespace {
@@ -82,7 +84,19 @@ Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& export
 
 Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,
                                                const Outcome& outcome) {
-  return write_exports(exports, [&](const Report& report) { return report.write(outcome); });
+  return write_exports(exports, [&](const Report& report) {
+    return report.write_checks == nullptr ? report.write(outcome)
+                                          : written_checks(report, outcome, {});
+  });
+}
+
+std::string written_checks(const Report& report, Outcome outcome,
+                           const std::vector<std::string>& required) {
+  for (Verdict& verdict : outcome.verdicts) {
+    verdict.claimed = reports::decides_exit_code(
+        verdict.property, must_pass(verdict, outcome.scenario.resource), required);
+  }
+  return report.write(outcome);
 }
 
 Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,

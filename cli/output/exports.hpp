@@ -34,4 +34,8 @@ Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& export
 Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,
                                                const reports::CheckSuite& suite);
 
+/// A run's JUnit, SARIF or Markdown export, which fails for the same properties as the exit code.
+std::string written_checks(const Report& report, Outcome outcome,
+                           const std::vector<std::string>& required);
+
 }  // namespace lockstep

@@ -5,6 +5,7 @@
 
 #include "checker/check_result.hpp"
 #include "cli/input/plug_in.hpp"
+#include "core/damage.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"
@@ -63,7 +64,8 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
   bool violated = false;
   for (const Verdict& verdict : outcome.verdicts) {
     violated = violated || verdict.status == Status::violated;
-    if (verdict.claimed && verdict.tested) claimed = worse(claimed, verdict.status);
+    if (verdict.tested && must_pass(verdict, outcome.scenario.resource))
+      claimed = worse(claimed, verdict.status);
   }
   if (violation_expected && violated) return ExitCode::met;
   const bool cut_short = !outcome.gave_up.empty() && claimed != Status::violated;

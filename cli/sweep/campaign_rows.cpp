@@ -13,6 +13,7 @@
 #include "cli/build.hpp"
 #include "core/digest.hpp"
 #include "formats/scenario/toml.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/witness_pattern.hpp"
 #include "reports/wording/plain.hpp"
@@ -187,7 +188,9 @@ CampaignHead campaign_head(const DrawOptions& options, const std::string& strate
   CampaignHead head;
   head.build = build_identity();
   head.settings = write_draw_settings({strategy, options.faults, to_text(options.fault_every)});
-  if (uses_default_faults(options) && !options.given.empty()) {
+  const bool changes_settings =
+      uses_default_faults(options) || std::ranges::any_of(options.faults, find_named_fault);
+  if (changes_settings && !options.given.empty()) {
     head.settings += fmt::format("# as given: {}\n", fmt::join(options.given, ", "));
   }
   head.settings += write_scenario(options.base);

@@ -9,11 +9,12 @@
 #include "cli/output/explained_run.hpp"
 #include "cli/sweep/coverage.hpp"
 #include "cli/sweep/explained_failure.hpp"
+#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/analysis/envelope.hpp"
 #include "harness/analysis/odds.hpp"
+#include "harness/assess/experiments/envelope.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 #include "reports/html/campaign_page.hpp"
@@ -90,7 +91,8 @@ void add_damaging_run(const FinishedSweep& sweep, reports::CampaignPage& page,
   if (scenario == nullptr) return;
   const std::string name = "failure.damage";
   reports::CampaignFailure failure{.property = chosen->property,
-                                   .promised = promised(count_of(sweep.result, chosen->property)),
+                                   .promised = promised(count_of(sweep.result, chosen->property)) ||
+                                               is_damage(chosen->property, scenario->resource),
                                    .seed = chosen->seed,
                                    .clients = static_cast<std::uint64_t>(scenario->clients),
                                    .faults = scenario->faults.size(),
@@ -195,10 +197,12 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
   summary.simulated = result.simulated;
   summary.wall = sweep.wall;
   for (const auto& [name, count] : result.properties) {
+    const bool is_of_data = is_damage(name, base.resource);
     summary.properties.push_back(
-        {name, promised(count), count.holds, count.unknown, count.violated,
+        {name, is_of_data || promised(count), count.holds, count.unknown, count.violated,
          count.first_broken_seed ? count.first_broken_seed : count.first_seed,
-         odds_text(sweep, count), count.not_tested, count.why_not_tested, count.open});
+         odds_text(sweep, count), count.not_tested, count.why_not_tested,
+         is_of_data ? count.unknown - count.not_tested : count.open});
   }
   for (const std::string& name : sweep.required) {
     const auto& rows = summary.properties;
@@ -227,7 +231,7 @@ std::vector<OutputFile> campaign_files(const FinishedSweep& sweep) {
     reports::CampaignFailure told{
         .property = failure.property,
         .error = failure.property.empty() ? failure.pattern : "",
-        .promised = failure.promised,
+        .promised = failure.promised || is_damage(failure.property, sweep.options.base.resource),
         .runs = failure.runs,
         .seed = failure.seed,
         .clients = static_cast<std::uint64_t>(std::max<std::int64_t>(failure.clients, 0)),

@@ -13,10 +13,12 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/progress.hpp"
+#include "core/damage.hpp"
 #include "core/sorting.hpp"
 #include "harness/campaign/missing.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
+#include "reports/text/answer.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -248,10 +250,13 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   if (!required) return complain(required.error());
   job.required = *required;
   job.stop_at_first = request.stop_at_first && required->empty();
-  if (request.stop_at_first && !required->empty()) {
-    job.enough = [names = *required](const SweepResult& so_far) {
-      return std::ranges::any_of(
-          names, [&](const std::string& name) { return count_of(so_far, name).violated > 0; });
+  if (request.stop_at_first) {
+    job.enough = [names = *required,
+                  resource = job.options.base.resource](const SweepResult& so_far) {
+      return std::ranges::any_of(so_far.properties, [&](const auto& one) {
+        return one.second.violated > 0 &&
+               reports::decides_exit_code(one.first, is_damage(one.first, resource), names);
+      });
     };
   }
   job.bounds = bounds_of(request.scenario);

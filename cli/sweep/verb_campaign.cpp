@@ -9,7 +9,9 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/files.hpp"
+#include "cli/sweep/verdict.hpp"
 #include "cli/verbs.hpp"
+#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -161,8 +163,10 @@ Checked<bool> shrink_failures(const std::string& path, const Content& content, T
   return true;
 }
 
-void tell_failure(const FailureRow& failure, const ShrunkRow* shrunk, Terminal& terminal) {
-  const bool excused = !failure.promised && !failure.property.empty();
+void tell_failure(const FailureRow& failure, const ShrunkRow* shrunk, ResourcePolicy resource,
+                  Terminal& terminal) {
+  const bool excused =
+      !failure.promised && !failure.property.empty() && !is_damage(failure.property, resource);
   const bool is_error = failure.property.empty();
   const std::string title =
       is_error ? "an error stopped the run" : reports::describe_violation(failure.property);
@@ -194,23 +198,57 @@ void tell_property(const reports::SweepProperty& one, const reports::SweepSummar
                               result == CheckResult::not_tested ? not_tested_text(one) : text);
 }
 
+/// The result of the whole campaign.
+struct WholeResult {
+  reports::Answer answer;
+  ExitCode code;
+  std::uint64_t missing_runs;
+};
+
+/// It is that of the sweep, but a campaign that lacks some of its runs cannot pass.
+WholeResult result_of_campaign(const Content& content) {
+  const FinishedSweep sweep = sweep_of(content);
+  const std::uint64_t planned = content.head.planned >= without_end ? 0 : content.head.planned;
+  const std::uint64_t missing = planned - std::min(planned, content.result.runs);
+  const ExitCode code = code_of(sweep, false);
+  if (code == ExitCode::met && missing > 0)
+    return {reports::Answer::unknown, ExitCode::undecided, missing};
+  return {reports::answer_of(summary_of(sweep)), code, missing};
+}
+
+/// A violation that does not fail the sweep is only a warning.
+std::string counted_failures(const Content& content, const WholeResult& result) {
+  const bool warns = result.answer == reports::Answer::warn;
+  return counted(content.failures.size(), warns ? "distinct warning" : "distinct failure");
+}
+
+void tell_result(const WholeResult& result, Terminal& terminal) {
+  terminal.out << fmt::format("{} (exit {})",
+                              reports::answer_label(result.answer, terminal.colours_on_out()),
+                              static_cast<int>(result.code));
+  if (result.missing_runs > 0)
+    terminal.out << fmt::format(": the campaign lacks {}", counted(result.missing_runs, "run"));
+  terminal.out << "\n";
+}
+
 /// `kept_in`: the folder that has the failures' scenarios; empty: none yet.
-void tell(const Content& content, const std::string& path, const std::string& kept_in,
-          const VerbContext& context) {
+void tell(const Content& content, const WholeResult& result, const std::string& path,
+          const std::string& kept_in, const VerbContext& context) {
   Terminal& terminal = context.terminal;
   terminal.out << terminal.paint(reports::printable(what_ran(content.head)), "1") << "\n";
   terminal.out << runs_told(content) << "\nbuild " << reports::printable(content.head.build)
                << "\n\n";
-  const reports::SweepSummary summary = summary_of(sweep_of(content));
+  const FinishedSweep sweep = sweep_of(content);
+  const reports::SweepSummary summary = summary_of(sweep);
   for (const reports::SweepProperty& one : summary.properties)
     tell_property(one, summary, terminal);
   const std::vector<std::string> doubts = reports::doubts(summary);
   if (!doubts.empty()) terminal.out << "\n";
   for (const std::string& doubt : doubts)
     terminal.out << "warning: " << reports::printable(doubt) << "\n";
-  terminal.out << fmt::format("\n{}\n", counted(content.failures.size(), "distinct failure"));
+  terminal.out << fmt::format("\n{}\n", counted_failures(content, result));
   for (const FailureRow& failure : content.failures) {
-    tell_failure(failure, content.shrunk_of(failure), terminal);
+    tell_failure(failure, content.shrunk_of(failure), sweep.options.base.resource, terminal);
   }
   if (!content.failures.empty() && !terminal.quiet) {
     const bool all = std::ranges::all_of(content.failures, [&](const FailureRow& failure) {
@@ -223,6 +261,8 @@ void tell(const Content& content, const std::string& path, const std::string& ke
       terminal.out << context.command("campaign", path) << " -o " << shell_path(folder) << "; ";
     terminal.out << context.command("replay", folder + "/failure.1.toml") << "\n";
   }
+  terminal.out << "\n";
+  tell_result(result, terminal);
 }
 
 void tell_json(const Content& content, Terminal& terminal) {
@@ -285,12 +325,14 @@ Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext cont
     if (!context.terminal.quiet)
       context.terminal.err << "saved to " << reports::printable(request.output) << "\n";
   }
+  const WholeResult result = result_of_campaign(*content);
   if (context.json) {
+    context.set_status(name_of(result.answer));
     tell_json(*content, context.terminal);
   } else {
-    tell(*content, request.file, request.output, context);
+    tell(*content, result, request.file, request.output, context);
   }
-  return ExitCode::met;
+  return result.code;
 }
 
 Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context) {
@@ -298,18 +340,23 @@ Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context) 
   const InterruptScope interrupt;  // a file that may not grow is an error, not the end
   const auto merged = merge_campaigns(request.out, request.files);
   if (!merged) return complain(complaint_of(merged.error(), merged.error().where));
+  const Checked<Content> content = content_of(request.out);
+  if (!content) return complain(content.error());
+  const WholeResult result = result_of_campaign(*content);
   if (context.json) {
+    context.set_status(name_of(result.answer));
     JsonWriter json;
     json.object().field("schema_version", 1).field("verb", "merge").field("out", request.out);
     json.field("runs", merged->runs).field("planned", merged->planned);
     json.field("failures", merged->failures).end();
     context.terminal.out << json.text() << "\n";
-    return ExitCode::met;
+    return result.code;
   }
   context.terminal.out << fmt::format("{} contains {} and {}\n", reports::printable(request.out),
                                       of_planned(merged->runs, merged->planned),
-                                      counted(merged->failures, "distinct failure"));
-  return ExitCode::met;
+                                      counted_failures(*content, result));
+  tell_result(result, context.terminal);
+  return result.code;
 }
 
 }  // namespace lockstep

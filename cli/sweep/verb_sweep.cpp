@@ -19,6 +19,7 @@
 #include "cli/sweep/see_again.hpp"
 #include "cli/sweep/verdict.hpp"
 #include "cli/verbs.hpp"
+#include "core/damage.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/analysis/odds.hpp"
@@ -103,7 +104,9 @@ Checked<void> keep(const SweepRequest& request, const FinishedSweep& sweep,
   }
   for (const auto& [name, count] : sweep.result.properties) {
     std::optional<std::uint64_t> seed = count.first_broken_seed;
-    if (!seed && reports::decides_exit_code(name, false, sweep.required)) seed = count.first_seed;
+    const bool is_of_data = is_damage(name, sweep.options.base.resource);
+    if (!seed && reports::decides_exit_code(name, is_of_data, sweep.required))
+      seed = count.first_seed;
     if (!seed) continue;
     files.push_back({first_run_file(name), write_scenario(*kept_scenario(sweep.result, *seed))});
   }

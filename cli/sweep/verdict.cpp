@@ -4,6 +4,7 @@
 
 #include "cli/input/required.hpp"
 #include "cli/sweep/files.hpp"
+#include "core/damage.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -79,18 +80,12 @@ ExitCode code_of(const FinishedSweep& sweep, bool violation_expected) {
   if (result.interrupted) return ExitCode::interrupted;
   if (result.failures > 0) return ExitCode::internal;
   if (result.diverged > 0) return ExitCode::diverged;
-  if (!sweep.required.empty() && sweep.planned > 0) {
-    return exit_code_of(reports::answer_of(summary_of(sweep)), violation_expected);
+  if (sweep.planned == 0 && result.runs == 0) return ExitCode::met;  // others have all the seeds
+  if (violation_expected && sweep.required.empty()) {
+    if (violating_seed(result, true)) return ExitCode::met;
+    return untested(sweep).empty() ? ExitCode::violation : ExitCode::undecided;
   }
-  if (violating_seed(result, violation_expected)) {
-    return violation_expected ? ExitCode::met : ExitCode::violation;
-  }
-  if (sweep.planned == 0) return ExitCode::met;  // others have all the seeds
-  if (!untested(sweep).empty()) return ExitCode::undecided;
-  if (violation_expected) return ExitCode::violation;
-  bool unknown = result.given_up > 0;
-  for (const auto& [name, count] : result.properties) unknown = unknown || count.open > 0;
-  return unknown ? ExitCode::undecided : ExitCode::met;
+  return exit_code_of(reports::answer_of(summary_of(sweep)), violation_expected);
 }
 
 reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected,
@@ -109,7 +104,9 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
     suite.cases.push_back(case_of(property, summary, open));
     const PropertyCount count = count_of(sweep.result, property.property);
     reports::CheckCase& one = suite.cases.back();
-    const std::uint64_t failed = sweep.required.empty() ? count.broken : count.violated;
+    const bool counts_all =
+        !sweep.required.empty() || is_damage(property.property, sweep.options.base.resource);
+    const std::uint64_t failed = counts_all ? count.violated : count.broken;
     if (failed > 0 && reports::decides_exit_code(property.property, true, sweep.required)) {
       one.failure = violated_in(failed, summary.runs);
     }

@@ -83,7 +83,10 @@ std::optional<Header> find_header(std::string_view text) {
 
 FileResult<OpValue> value_from(const Cell& cell) {
   if (cell.text.empty()) return OpValue{};
-  if (const std::optional<std::int64_t> number = whole_number(cell.text)) return OpValue{*number};
+  // An ID such as 007 is not the number 7.
+  const bool is_padded = cell.text.size() > 1 && cell.text[0] == '0' && cell.text[1] != '.';
+  if (const std::optional<std::int64_t> number = whole_number(cell.text); number && !is_padded)
+    return OpValue{*number};
   if (cell.text.front() != '[') return OpValue{std::string(cell.text)};
   EdnReader reader(cell.text);
   FileResult<std::optional<Edn>> list = reader.next();
@@ -134,7 +137,9 @@ class TableReader {
   TableReader(std::vector<Column> columns, ProcessNames& processes)
       : columns_(std::move(columns)),
         processes_(processes),
-        has_types_(names(columns_, OpField::type)) {}
+        has_types_(names(columns_, OpField::type)) {
+    text_.allow_placeholders();
+  }
 
   FileResult<Op> op_from(std::span<const Cell> row) {
     for (std::size_t i = columns_.size(); i < row.size(); ++i) {

@@ -98,6 +98,14 @@ std::string text_from(const Edn& edn) {
   return std::holds_alternative<Edn::Nil>(edn.held) ? std::string() : to_text(edn);
 }
 
+/// The name of a key or an owner. A collection keeps its brackets and quotes, so that ["a b"] and
+/// ["a" "b"] differ.
+std::string name_from(const Edn& edn) {
+  const bool is_collection =
+      std::holds_alternative<Edn::Sequence>(edn.held) || std::holds_alternative<Edn::Map>(edn.held);
+  return is_collection ? edn_text(value_of(edn)) : text_from(edn);
+}
+
 std::optional<FileError> read_type(const Edn& edn, OpType& out) {
   const std::string name = text_from(edn);
   if (const std::optional<OpType> known = type_named(name)) {
@@ -185,9 +193,9 @@ std::optional<FileError> read_field(const std::string& name, const Edn& edn, Op&
   } else if (name == "value") {
     op.value = value_of(edn);
   } else if (name == "key") {
-    op.key = text_from(edn);
+    op.key = name_from(edn);
   } else if (name == "owner") {
-    op.owner = text_from(edn);
+    op.owner = name_from(edn);
   } else if (name == "error") {
     op.error = text_from(edn);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <optional>
 
@@ -80,6 +81,21 @@ std::string text_from(const json& from, int depth = 0) {
   std::string text;
   for (const json& item : from) text += (text.empty() ? "" : " ") + text_from(item, depth + 1);
   return text;
+}
+
+/// Whether the value has a number of which parsing may have dropped digits.
+bool has_rounded_number(const json& value) {
+  constexpr double largest_exact = 9e15;
+  if (value.is_structured()) return std::ranges::any_of(value, has_rounded_number);
+  return value.is_number_float() && std::abs(value.get<double>()) > largest_exact;
+}
+
+/// The text of a process, a key or an owner. Different values have different texts.
+std::string name_from(const json& from) {
+  if (from.is_structured()) return from.dump();
+  const bool is_whole =
+      from.is_number_float() && std::trunc(from.get<double>()) == from.get<double>();
+  return is_whole ? std::to_string(from.get<std::int64_t>()) : text_from(from);
 }
 
 /// The known fields of an object, indexed by OpField. A canonical name wins over an alias.
@@ -162,9 +178,7 @@ bool JsonOpReader::read_canonical(Op& op) const {
     if (!set_canonical_field(field, op)) return false;
     if (field.name == "process" || field.name == "type") ++required;
   }
-  return required == 2 && !op.f.empty() &&
-         (text_.keeps_names() ||
-          (is_clean_name(op.f) && is_clean_name(op.key) && is_clean_name(op.owner)));
+  return required == 2 && !op.f.empty() && (text_.keeps_names() || is_clean_name(op.f));
 }
 
 std::optional<Op> JsonOpReader::read_with_layout(ProcessNames& processes) {
@@ -235,14 +249,22 @@ FileResult<Op> JsonOpReader::read_general(const PlacedText& object, HistoryFile&
       op.value = std::move(*read);
       continue;
     }
-    const std::string text = text_from(value);
+    const OpField field = found.fields[i].field;
+    const bool is_name =
+        field == OpField::process || field == OpField::key || field == OpField::owner;
+    if (is_name && has_rounded_number(value)) {
+      return misread(place_of(object, name, true),
+                     fmt::format("the number in {} has too many digits", name),
+                     "write it as a string");
+    }
+    const std::string text = is_name ? name_from(value) : text_from(value);
     const std::optional<std::string_view> expected =
         text_.read(found.fields[i], text, op, processes);
     for (std::size_t gap = first_gap; gap < text_.gaps().size(); ++gap) {
       text_.gaps()[gap].at = place_of(object, name, true);
     }
     if (!expected) continue;
-    const bool type = found.fields[i].field == OpField::type;
+    const bool type = field == OpField::type;
     const std::string near =
         type ? nearest_name(text, {"invoke", "ok", "fail", "info"}) : std::string();
     return misread(place_of(object, name, true),

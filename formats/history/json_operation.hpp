@@ -18,7 +18,7 @@ class JsonOpReader {
   /// Ignores unknown fields, and adds a note about them to `file`.
   FileResult<Op> read(const PlacedText& object, HistoryFile& file, ProcessNames& processes);
 
-  /// Keeps names exactly as they are, including spaces and punctuation.
+  /// Keeps the names of operations exactly as they are, including spaces and punctuation.
   void keep_names() { text_.keep_names(); }
 
  private:

@@ -195,15 +195,12 @@ bool OpFieldParser::read_time(std::int64_t unit, std::string_view text, Op& op) 
 }
 
 void OpFieldParser::read_process(std::string_view text, Op& op, ProcessNames& processes) {
-  std::int64_t number = 0;
-  if (read_number(text, number)) {
+  // Only a number's plain spelling is that number: "01" and "1" may be two clients.
+  if (std::int64_t number = 0; read_number(text, number) && std::to_string(number) == text) {
     op.process = number == nemesis_process ? number : processes.of(number);
-  } else if (is_missing(text)) {
+  } else if (text.empty() || (has_placeholders_ && is_missing(text))) {
     gaps_.push_back({.of = EventGap::Of::process});
-  } else if (const std::optional<std::int64_t> whole = whole_number(text)) {
-    op.process = processes.of(*whole);
   } else {
-    text = name_in(text);
     op.process = processes.of(text);
     if (op.owner.empty() && op.process != nemesis_process) op.owner = text;
   }
@@ -211,8 +208,8 @@ void OpFieldParser::read_process(std::string_view text, Op& op, ProcessNames& pr
 
 std::optional<std::string_view> OpFieldParser::read(NamedField named, std::string_view text, Op& op,
                                                     ProcessNames& processes) {
-  const bool word = named.field == OpField::process || named.field == OpField::type ||
-                    named.field == OpField::time || named.field == OpField::token;
+  const bool word =
+      named.field == OpField::type || named.field == OpField::time || named.field == OpField::token;
   if (word) text = trimmed(text);
   switch (named.field) {
     case OpField::process: read_process(text, op, processes); return std::nullopt;
@@ -247,9 +244,9 @@ std::optional<std::string_view> OpFieldParser::read(NamedField named, std::strin
       op.token = static_cast<std::uint64_t>(*token);
       return std::nullopt;
     }
-    case OpField::key: op.key = name_in(text); return std::nullopt;
+    case OpField::key: op.key = text; return std::nullopt;
     case OpField::owner:
-      if (!text.empty()) op.owner = name_in(text);
+      if (!text.empty()) op.owner = text;
       return std::nullopt;
     case OpField::error: op.error = text; return std::nullopt;
     case OpField::index: op.index = whole_number(text).value_or(0); return std::nullopt;

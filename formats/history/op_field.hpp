@@ -47,7 +47,10 @@ class OpFieldParser {
   std::optional<std::string_view> read(NamedField named, std::string_view text, Op& op,
                                        ProcessNames& processes);
 
-  /// Turns off clean_name, so that names stay exactly as they are.
+  /// A table has no null, so it marks a missing process with a word such as "n/a".
+  void allow_placeholders() { has_placeholders_ = true; }
+
+  /// Turns off clean_name for operations and types. Other names always stay as they are.
   void keep_names() { exact_ = true; }
   bool keeps_names() const { return exact_; }
 
@@ -65,6 +68,7 @@ class OpFieldParser {
   }
 
   bool exact_ = false;
+  bool has_placeholders_ = false;
   bool has_dates_ = false;      // a time had a date, so all times are Unix times
   int utc_offset_minutes_ = 0;  // the UTC offset of the first date
   DayOrder dates_ = DayOrder::settled;

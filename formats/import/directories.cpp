@@ -32,7 +32,7 @@ std::optional<fs::path> find_run_history(const fs::path& directory) {
 }
 
 /// Searches the directory recursively. Returns false if it has too many files.
-bool collect_files(const fs::path& directory, DirectoryFiles& found, int depth = 0) {
+bool collect_files(const fs::path& directory, DirectoryFiles& found) {
   if (const std::optional<fs::path> run = find_run_history(directory)) {
     found.runs.push_back(*run);
     return true;
@@ -44,8 +44,8 @@ bool collect_files(const fs::path& directory, DirectoryFiles& found, int depth =
     std::error_code unknown;
     if (at->is_regular_file(unknown)) {
       found.others.push_back(at->path());
-    } else if (at->is_directory(unknown) && !at->is_symlink(unknown) && depth < 8) {
-      if (!collect_files(at->path(), found, depth + 1)) return false;
+    } else if (at->is_directory(unknown) && !at->is_symlink(unknown)) {
+      if (!collect_files(at->path(), found)) return false;
     }
   }
   return found.others.size() <= max_files;

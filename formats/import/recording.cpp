@@ -124,7 +124,8 @@ std::optional<std::int64_t> number_in(const OpValue& value) {
   if (text == nullptr) return std::nullopt;
   const char* end = text->data() + text->size();
   const auto read = std::from_chars(text->data(), end, number);
-  return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
+  return read.ec == std::errc() && std::to_string(number) == *text ? std::optional(number)
+                                                                   : std::nullopt;
 }
 
 void unquote_numbers(HistoryFile& file) {

@@ -1,5 +1,6 @@
 #pragma once
-// Removes the markup and punctuation that surround a name copied from a web page or a chat.
+// Removes the markup and punctuation that surround a word copied from a web page or a chat. It is
+// not for the names of locks and owners, because it would merge different ones.
 
 #include <algorithm>
 #include <string>

@@ -5,6 +5,7 @@
 
 #include "core/fault_kinds.hpp"
 #include "harness/injection/aim.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {
@@ -261,6 +262,15 @@ std::pair<std::string, std::string> leader_and_other(const ClusterFacts& facts,
   return {leader, random.pick(others)};
 }
 
+bool selects_recipe(const std::string& name, const ClusterRecipe& recipe) {
+  const NamedFault* const named = find_named_fault(name);
+  if (named == nullptr) return name == recipe.kind;
+  // The recipes delay a server's links, but no particular message.
+  if (named->id == FaultId::delayed_write || named->id == FaultId::late_reply) return false;
+  return named->hits_client == (recipe.aim == Target::client) &&
+         std::ranges::count(kinds_behind(name), recipe.kind) > 0;
+}
+
 }  // namespace
 
 bool ClusterFacts::has_separate_clients() const {
@@ -350,9 +360,12 @@ std::vector<std::string> draw_episodes(Scenario& scenario, std::span<const std::
   std::vector<const ClusterRecipe*> recipes;
   std::vector<std::string> left(kinds.begin(), kinds.end());
   for (const ClusterRecipe* recipe : cluster_recipes_for(facts)) {
-    if (std::ranges::count(kinds, recipe->kind) == 0) continue;
-    if (recipe->must_be_first && std::ranges::count(kinds, "power-loss") == 0) continue;
-    std::erase(left, recipe->kind);
+    const auto selects = [&](const std::string& name) { return selects_recipe(name, *recipe); };
+    if (std::ranges::none_of(kinds, selects)) continue;
+    const bool may_fail_over = std::ranges::count(kinds, "power-loss") > 0 ||
+                               std::ranges::count(kinds, name_of(FaultId::failover)) > 0;
+    if (recipe->must_be_first && !may_fail_over) continue;
+    std::erase_if(left, selects);
     // Most published failures of clusters need a change of the leader.
     recipes.insert(recipes.end(), recipe->aim == Target::leader ? 3 : 1, recipe);
   }

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "backends/backend.hpp"
+#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
@@ -52,9 +53,12 @@ class Placing {
     const bool client = is_in(names_.clients, point.node);
     const bool server = is_in(names_.servers, point.node);
     if (!client && !server) return;  // the resource is what is protected
-    if (wanted("gc-pause")) put(faults, point, "gc-pause", lease_ * 2);
-    if (wanted("crash")) put(faults, point, "crash", client ? Duration(0) : lease_ / 10);
-    if (!wanted("clock-jump")) return;
+    const auto fits = [&](std::string_view kind) {
+      return wanted(kind) || wanted(name_of_kind(kind, client));
+    };
+    if (fits("gc-pause")) put(faults, point, "gc-pause", lease_ * 2);
+    if (fits("crash")) put(faults, point, "crash", client ? Duration(0) : lease_ / 10);
+    if (!fits("clock-jump")) return;
     for (const Duration by : {lease_ * 2, -lease_ * 2}) {
       put(faults, point, "clock-jump", Duration(0));
       faults.back().amount = by.count();
@@ -80,12 +84,23 @@ class Placing {
   }
 
   void append_message_faults(std::vector<Fault>& faults, const Point& point) const {
-    if (wanted("delay")) {
+    const auto goes = [&](const auto& from, const auto& to) {
+      return is_in(from, point.node) && is_in(to, point.peer);
+    };
+    const auto delay = [&](Duration by) {
       put(faults, point, "delay", 1ns);  // as long as it takes to send it
       faults.back().detail = "one-way";
-      faults.back().amount = (lease_ * 3).count();
-    }
-    if (wanted("loss")) {
+      faults.back().amount = by.count();
+    };
+    const bool is_reply = goes(names_.servers, names_.clients);
+    const bool is_write =
+        goes(names_.clients, names_.resources.empty() ? names_.servers : names_.resources);
+    if (wanted("message-delay") && (is_reply || goes(names_.clients, names_.servers)))
+      delay(lease_ / 6);
+    if (wanted("delay") || (is_reply && wanted("late-reply")) ||
+        (is_write && wanted("delayed-write")))
+      delay(lease_ * 3);
+    if (wanted("loss") || (wanted("server-partition") && goes(names_.servers, names_.servers))) {
       put(faults, point, "partition", lease_ * 2);
       faults.back().detail = "pair-one-way";
     }
@@ -267,10 +282,12 @@ class Level {
 }  // namespace
 
 bool ExhaustKind::is_selected_by(const std::vector<std::string>& kinds) const {
+  if (kinds.empty()) return !is_narrower;
   // The search loses messages by means of a one-way partition, so both names select it.
-  return kinds.empty() || std::ranges::any_of(kinds, [&](const std::string& kind) {
-           return kind == name || kind == old_name || (name == "loss" && kind == "partition");
-         });
+  return std::ranges::any_of(kinds, [&](const std::string& kind) {
+    return kind == name || (!is_narrower && kind == old_name) ||
+           (name == "loss" && kind == "partition");
+  });
 }
 
 const std::vector<ExhaustKind>& exhaustive_kinds() {
@@ -279,7 +296,17 @@ const std::vector<ExhaustKind>& exhaustive_kinds() {
       {"delay", "late", "a message and those behind it are delayed by 1.5 to 3 leases"},
       {"loss", "lost", "a one-way partition blocks a message's link for 2 leases"},
       {"crash", "crash", "a client stays down, or a server (disk intact) for 0.1 leases"},
-      {"gc-pause", "pause", "a client or server is paused for 2 leases"},
+      {"gc-pause", "gc-pause", "a client or server is paused for 2 leases"},
+      {"pause", "", "a client is paused for 2 leases", true},
+      {"server-pause", "", "a server is paused for 2 leases", true},
+      {"client-crash", "", "a client stays down", true},
+      {"server-restart", "", "a server (disk intact) is down for 0.1 leases", true},
+      {"client-clock-jump", "", "a client's wall clock jumps 2 leases forward or back", true},
+      {"server-clock-jump", "", "a server's wall clock jumps 2 leases forward or back", true},
+      {"server-partition", "", "a link between two servers is blocked for 2 leases", true},
+      {"delayed-write", "", "a request for the data is delayed by 1.5 to 3 leases", true},
+      {"late-reply", "", "a server's reply is delayed by 1.5 to 3 leases", true},
+      {"message-delay", "", "a message to or from a server is delayed by up to 1/6 lease", true},
   };
   return all;
 }

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "checker/check_result.hpp"
+#include "core/damage.hpp"
 #include "core/events.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
@@ -120,6 +121,7 @@ class Page {
       json_.field("property", verdict.property).field("status", name_of(verdict.status));
       json_.field("result", name_of(check_result(verdict)));
       json_.field("claimed", verdict.claimed).field("explanation", verdict.explanation);
+      json_.field("must_pass", must_pass(verdict, outcome_.scenario.resource));
       time("at", verdict.at.value_or(never));
       write_witness(verdict);
       json_.end();

@@ -140,9 +140,9 @@ std::string_view name_of(Answer answer) {
   return names.at(static_cast<std::size_t>(answer));
 }
 
-bool decides_exit_code(std::string_view property, bool guaranteed,
+bool decides_exit_code(std::string_view property, bool by_default,
                        const std::vector<std::string>& required) {
-  return required.empty() ? guaranteed : std::ranges::find(required, property) != required.end();
+  return required.empty() ? by_default : std::ranges::find(required, property) != required.end();
 }
 
 std::string violation_label(std::string_view property) {
@@ -182,11 +182,9 @@ Answer pass_or_warn(const std::vector<CheckRow>& rows, const std::vector<std::st
   return warns ? Answer::warn : Answer::pass;
 }
 
-std::string_view warning_reason(const std::vector<CheckRow>& rows,
-                                const std::vector<std::string>& required) {
-  if (!required.empty()) return "; the required checks passed";
-  return damage_in(rows).empty() ? "; the lock does not claim to prevent that"
-                                 : "; `lockstep test` fails on such damage";
+std::string_view warning_reason(const std::vector<std::string>& required) {
+  return required.empty() ? "; the lock does not claim to prevent that"
+                          : "; the required checks passed";
 }
 
 std::string answer_label(Answer answer, bool colour) {
@@ -301,10 +299,6 @@ std::string status_line(Answer answer, const std::vector<CheckRow>& rows, std::s
   if (count(Answer::warn) > 0) counts += counted(count(Answer::warn), "warning") + ", ";
   if (count(Answer::unknown) > 0) counts += fmt::format("{} unknown, ", count(Answer::unknown));
   const std::string code = options.exit_code ? fmt::format(" (exit {})", *options.exit_code) : "";
-  if (answer == Answer::warn && options.exit_code == 0 && !damage_in(rows).empty()) {
-    return fmt::format("{}{}: data lost, which fails `lockstep test`; {}\n",
-                       answer_label(answer, options.colour), code, seeds);
-  }
   return fmt::format("{}{}: {}{} passed; {}\n", answer_label(answer, options.colour), code, counts,
                      count(Answer::pass), seeds);
 }

@@ -47,8 +47,9 @@ struct CheckRow {
   std::string text{};
 };
 
-/// The properties of --require decide the exit code. If there are none, the guaranteed ones do.
-bool decides_exit_code(std::string_view property, bool guaranteed,
+/// The properties of --require decide the exit code. If there are none, those do that the lock
+/// guarantees or that are about the data, for which `by_default` is true.
+bool decides_exit_code(std::string_view property, bool by_default,
                        const std::vector<std::string>& required);
 
 /// "two holders", "updates lost": a violation of `property` in a few words.
@@ -70,8 +71,7 @@ std::string intact_data_text(const std::vector<CheckRow>& rows);
 Answer pass_or_warn(const std::vector<CheckRow>& rows, const std::vector<std::string>& required);
 
 /// The end of a WARN headline, which says why the violation does not fail the command.
-std::string_view warning_reason(const std::vector<CheckRow>& rows,
-                                const std::vector<std::string>& required);
+std::string_view warning_reason(const std::vector<std::string>& required);
 
 /// "PASS", "WARN" and so on, in color.
 std::string answer_label(Answer answer, bool colour);

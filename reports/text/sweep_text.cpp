@@ -210,7 +210,7 @@ class SweepText {
                            grouped(sweep_.failures), runs);
       case Answer::unknown: return why_unknown();
       case Answer::fail: return violations();
-      case Answer::warn: return violations() + std::string(warning_reason(rows_, sweep_.required));
+      case Answer::warn: return violations() + std::string(warning_reason(sweep_.required));
       case Answer::pass: break;
     }
     if (sweep_.required.empty()) return "no violations found in " + runs;

@@ -17,7 +17,7 @@ namespace lockstep::reports {
 /// What became of one property over all runs of a sweep.
 struct SweepProperty {
   std::string property;
-  bool claimed = true;
+  bool claimed = true;  // The lock guarantees it, or it is about the data.
   std::uint64_t holds = 0;
   std::uint64_t unknown = 0;
   std::uint64_t violated = 0;
@@ -25,7 +25,7 @@ struct SweepProperty {
   std::string odds{};            // how often, and how sure: "1.2% (0.98 to 1.5%)"; empty: not known
   std::uint64_t not_tested = 0;  // of `unknown`
   std::string why_not_tested{};  // the explanation of one such run; may be empty
-  std::uint64_t open = 0;        // inconclusive runs in which the lock guarantees it
+  std::uint64_t open = 0;        // inconclusive runs in which it was claimed
 
   std::uint64_t inconclusive() const { return unknown - not_tested; }
 };

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/damage.hpp"
 #include "core/events.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/fault_table.hpp"
@@ -80,7 +81,8 @@ std::vector<CheckRow> rows_of_run(const Outcome& outcome, const std::vector<std:
   std::vector<CheckRow> rows;
   for (const Verdict& verdict : outcome.verdicts) {
     CheckRow row{verdict.property, check_result(verdict),
-                 decides_exit_code(verdict.property, verdict.claimed, required),
+                 decides_exit_code(verdict.property, must_pass(verdict, outcome.scenario.resource),
+                                   required),
                  verdict.explanation};
     if (row.result == CheckResult::fail) row.text = failed_check_text(verdict, row.decides, detail);
     if (!row.decides && (row.result == CheckResult::fail || row.result == CheckResult::unknown)) {
@@ -179,7 +181,7 @@ class RunText {
   /// The reason for the warning must follow the violation, and not the news that the data is
   /// intact.
   std::string warning_result() const {
-    std::string why(warning_reason(rows_, notes_.required));
+    std::string why(warning_reason(notes_.required));
     if (!diagnosis_) return why;
     if (diagnosis_->severity == Severity::harm) return diagnosis_->result + why;
     return violation_text(diagnosis_->property, Tense::past) + why + intact_data_text(rows_);

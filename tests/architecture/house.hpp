@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "formats/text/cpp_source.hpp"
+
 namespace lockstep::house {
 
 // One source file, its path relative to the root of the repository, with '/' between folders.
@@ -49,8 +51,7 @@ std::vector<Source> read_sources(const std::string& root);
 
 std::string read_file(const std::string& path);
 
-// Comments, string and character literals turned into blanks; newlines stay where they are.
-std::string code_only(std::string_view text);
+using cpp_source::code_only;
 
 int line_at(std::string_view text, std::size_t offset);
 

@@ -44,15 +44,13 @@ TEST_F(NoFalsePass, ASweepAndItsCampaignGiveNoBoundForAnUntestedProperty) {
   EXPECT_EQ(counts["result"], "not-tested");
 }
 
-TEST_F(NoFalsePass, ExportsShowTheFailureOfAPropertyThatIsNotGuaranteed) {
+TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
   lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "20", "--junit",
                  path("j.xml"), "--export", "markdown=" + path("summary.md"), "--export",
                  "sarif=" + path("s.json")});
-  EXPECT_THAT(content(path("summary.md")),
-              testing::HasSubstr("| WARN (not guaranteed) | no-lost-update"));
+  EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| FAIL | no-lost-update"));
   EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| NOT TESTED | token-order"));
-  EXPECT_THAT(content(path("j.xml")),
-              testing::ContainsRegex("no-lost-update[^>]*>\n *<skipped message=\"WARN"));
+  EXPECT_THAT(content(path("j.xml")), testing::ContainsRegex("no-lost-update[^>]*>\n *<failure"));
   const auto results = nlohmann::json::parse(content(path("s.json")))["runs"][0]["results"];
   EXPECT_THAT(results.dump(), testing::HasSubstr("no-lost-update"));
   for (const nlohmann::json& result : results) {

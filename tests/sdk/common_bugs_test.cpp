@@ -17,17 +17,23 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr int violation = 1;
+nlohmann::json sweep(const std::string& lock, int runs) {
+  return nlohmann::json::parse(
+      with_plugin("common_bugs", "sweep", lock + " -q --json --runs " + std::to_string(runs)).text);
+}
 
-Said sweep(const std::string& lock, int runs) {
-  return with_plugin("common_bugs", "sweep", lock + " -q --runs " + std::to_string(runs));
+/// The exit code does not show a bug, because a correct lock also loses updates without fencing.
+int broken_guarantees(const nlohmann::json& result) {
+  int broken = 0;
+  for (const nlohmann::json& property : result.at("properties"))
+    broken += property.at("broken").get<int>();
+  return broken;
 }
 
 class CommonBug : public testing::TestWithParam<std::string> {};
 
 TEST_P(CommonBug, IsFoundWithoutOptions) {
-  const Said said = sweep(GetParam(), 200);
-  EXPECT_EQ(said.code, violation) << said.text;
+  EXPECT_GT(broken_guarantees(sweep(GetParam(), 200)), 0);
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, CommonBug,
@@ -38,8 +44,12 @@ INSTANTIATE_TEST_SUITE_P(SLOW_Each, CommonBug,
                                          "tokens-start-anew"));
 
 TEST(CommonBugs, SLOW_AreNotReportedForTheCorrectLock) {
-  const Said said = sweep("no-slip", LOCKSTEP_SANITIZED ? 200 : 2000);
-  EXPECT_EQ(said.code, 0) << said.text;
+  const nlohmann::json result = sweep("no-slip", LOCKSTEP_SANITIZED ? 200 : 2000);
+  EXPECT_EQ(broken_guarantees(result), 0) << result;
+  for (const char* problem : {"failures", "given_up", "diverged"})
+    EXPECT_EQ(result.at(problem), 0) << result;
+  for (const nlohmann::json& property : result.at("properties"))
+    EXPECT_FALSE(property.at("claimed") && property.at("result") == "unknown") << property;
 }
 
 TEST(Damage, ThatOutlastsItsFaultIsReportedWithEachLaterViolation) {

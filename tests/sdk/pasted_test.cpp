@@ -109,9 +109,9 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   const std::string name = "'q $(touch PWNED).sqlite'";
   type("lockstep sweep redis-setpx --faults gc-pause -d 20s -n 8 -q --campaign " + name);
   const Said told = type("lockstep campaign " + name);
-  EXPECT_EQ(told.code, 0) << told.text;
+  EXPECT_EQ(told.code, 1) << told.text;
   const Said small = type(after("Shrink     ", told.text));
-  EXPECT_EQ(small.code, 0) << small.text;
+  EXPECT_EQ(small.code, 1) << small.text;
   expect_two_holders(type(after("Reproduce  ", told.text)));
   EXPECT_FALSE(exists("PWNED"));
   for (const char* label : {"Shrink     ", "Reproduce  "}) {

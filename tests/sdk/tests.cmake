@@ -48,6 +48,11 @@ lockstep_script_test(Installed.HasTheInterfaceOfEachRelease sdk 300 sdk/released
 set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout
   Installed.HasTheInterfaceOfEachRelease PROPERTIES FIXTURES_REQUIRED installed)
 
+lockstep_script_test(Installed.AProjectStopsAtAnAwaitThatGccMiscompiles sdk 300
+  sdk/miscompiled_await.sh ${LOCKSTEP_INSTALLED} ${CMAKE_CXX_COMPILER} ${CMAKE_CXX_COMPILER_ID})
+set_tests_properties(Installed.AProjectStopsAtAnAwaitThatGccMiscompiles PROPERTIES
+  FIXTURES_REQUIRED installed)
+
 # Builds examples/, the projects of `lockstep new` and those of earlier releases against it.
 file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt
   ${CMAKE_SOURCE_DIR}/tests/released/*/projects/*/CMakeLists.txt)

@@ -296,12 +296,12 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   if (is_one_of(field->name, {"pid", "processid"})) record_.process = value;
   // A pod or container distinguishes the owners on one host, until a thread or worker field does.
   if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
-    record_.who = clean_name(value, name_buffer_);
+    record_.who = value;
   }
   int& rank = ranks_[static_cast<std::size_t>(field->role)];
   // resource=account and resource_id=7 together name the lock.
   if (field->name == "resource" || field->name == "resourceid") {
-    (field->name == "resource" ? resource_ : resource_id_) = clean_name(value, name_buffer_);
+    (field->name == "resource" ? resource_ : resource_id_) = value;
     const bool both = rank == field->rank && !resource_.empty() && !resource_id_.empty();
     if (both) record_.key = resource_ + " " + resource_id_;
   }
@@ -313,15 +313,13 @@ void RecordFields::take(std::string_view name, std::string_view value) {
       record_.time = time;
       break;
     }
-    case FieldRole::host: record_.host = clean_name(value, name_buffer_); break;
+    case FieldRole::host: record_.host = value; break;
     case FieldRole::who:
-      record_.who = clean_name(value, name_buffer_);
+      record_.who = value;
       record_.is_owner = field->rank <= max_owner_rank;
       break;
     case FieldRole::key:
       record_.key = value;
-      std::ranges::replace(record_.key, '\n', ' ');  // what follows it may tell two locks apart
-      record_.key = std::string(clean_name(record_.key, name_buffer_));
       record_.names_lock = field->rank <= max_lock_rank;
       record_.more_keys.clear();
       break;

@@ -34,7 +34,6 @@ class RecordFields {
   LogRecord record_;
   bool logger_is_named_ = false;
   std::array<int, 5> ranks_{};  // by role: the rank of the best field so far, or 0
-  std::string name_buffer_{};   // scratch space for clean_name
   std::string resource_{};
   std::string resource_id_{};
 };

@@ -1,7 +1,6 @@
 #include "harness/assess/experiments/margins.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
 #include <map>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "core/without_ids.hpp"
 #include "harness/analysis/thresholds.hpp"
 #include "harness/assess/experiments/heartbeats.hpp"
+#include "harness/assess/experiments/worst_moments.hpp"
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/contained.hpp"
@@ -24,12 +24,6 @@ namespace lockstep::assess {
 namespace {
 
 constexpr std::int64_t two_digits = 100;
-
-Scenario with_work(Scenario scenario, Duration work) {
-  scenario.workload_settings.put("work_min", work);
-  scenario.workload_settings.put("work_max", work);
-  return scenario;
-}
 
 struct Takeover {
   std::string lock;
@@ -271,14 +265,6 @@ std::optional<Margin> margin_of_model(MarginSearch& search, const FaultScale& sc
   return std::nullopt;
 }
 
-/// These faults use up the lease that remains, so their margin depends on their moment.
-bool uses_up_lease(FaultId fault) {
-  using enum FaultId;
-  constexpr std::array faults{pause,          partition,         redis_error,
-                              server_restart, server_clock_jump, client_clock_jump};
-  return std::ranges::count(faults, fault) > 0;
-}
-
 /// A worker's slow turn may come after its short observation. An application's load does not
 /// change.
 Outcome longer_run(const Outcome& observed, const std::function<Outcome(const Scenario&)>& run) {
@@ -306,12 +292,8 @@ std::optional<std::int64_t> smaller(std::optional<std::int64_t> a, std::optional
 std::optional<std::int64_t> margin_at_each_lock(MarginSearch& search, const FaultScale& scale,
                                                 const Fault& fault, const Outcome& fault_free) {
   const bool is_pause = scale.id == FaultId::pause;
-  std::vector<Heartbeat> positions;
-  if (uses_up_lease(scale.id)) positions = riskiest_heartbeats(fault_free, is_pause);
-  if (!is_pause)
-    std::ranges::move(beginnings_of_longest_holds(fault_free), std::back_inserter(positions));
   std::optional<std::int64_t> safe;
-  for (const Heartbeat& one : positions) {
+  for (const Heartbeat& one : riskiest_moments(fault_free, scale.id)) {
     if (scale.id == FaultId::long_work && one.server.empty()) continue;
     const Scenario scenario = with_fault_before(one, fault, fault_free);
     const std::optional<std::int64_t> proven =

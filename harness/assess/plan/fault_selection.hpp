@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "harness/assess/conditions.hpp"
 #include "harness/injection/cluster_faults.hpp"
@@ -16,10 +17,14 @@ struct FaultSelection {
   std::set<std::string, std::less<>> kinds{};    // of the faults of a cluster
   std::set<std::string, std::less<>> recipes{};  // values of ClusterRecipe::summary
   bool has_power_loss = false;  // A server that does not sync its locks loses them then.
+  /// Each of `kinds`, with whether it may hit a client or a server. If it is empty, all hit both.
+  std::set<std::pair<std::string, bool>> sides{};
 
   bool has(const ClusterRecipe& recipe) const {
-    return is_all || risks.contains(FaultId::failover) || kinds.contains(recipe.kind) ||
-           recipes.contains(recipe.summary);
+    const bool hits_client = recipe.aim == ClusterRecipe::Aim::client;
+    const bool has_side = sides.empty() || sides.contains({std::string(recipe.kind), hits_client});
+    return is_all || risks.contains(FaultId::failover) ||
+           (kinds.contains(recipe.kind) && has_side) || recipes.contains(recipe.summary);
   }
   bool has(const Condition& condition) const {
     if (has_power_loss && condition.id == FaultId::state_loss && condition.breaks_assumption)

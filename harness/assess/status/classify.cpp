@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/damage.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/foreign_release.hpp"
 #include "core/program_settings.hpp"
@@ -15,10 +16,6 @@ namespace lockstep::assess {
 namespace {
 
 /// The violations that reach the data, worst first.
-constexpr std::string_view damage_properties[] = {
-    "invariants",   "no-lost-update", "money-conserved", "no-overselling",  "job-once",
-    "no-torn-read", "deposed-leader", "fenced-safety",   "effect-exclusion"};
-
 struct BugRule {
   std::string_view property;
   std::string_view id;
@@ -146,11 +143,8 @@ class Classifier {
                                                                                     : nullptr;
   }
 
-  /// A version check lets critical sections interleave, and then rejects the second write.
   const Verdict* damage(std::string_view property) const {
-    const bool is_harmless = property == "effect-exclusion" &&
-                             outcome_.scenario.resource == ResourcePolicy::compare_version;
-    return is_harmless ? nullptr : violated(property);
+    return is_damage(property, outcome_.scenario.resource) ? violated(property) : nullptr;
   }
 
   bool has_guarded_resource() const {

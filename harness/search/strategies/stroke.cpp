@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/injection/aim.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {
@@ -282,25 +283,35 @@ constexpr const char* duplicate_kind = "duplicate";
 constexpr const char* reorder_kind = "reorder";
 
 const Blow all_blows[] = {
-    {"gc-pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_one_client},
-    {"gc-pause", "servers", false, {4, 4, 6, 5, 4, 6, 3}, pause_servers},
-    {"crash", "the client", false, {3, 3, 3, 1, 1, 3, 3}, crash_one_client},
-    {"crash", "servers", false, {19, 44, 39, 1, 4, 4, 15}, down_servers<crash_kind>},
-    {"power-loss", "servers", false, {23, 33, 46, 6, 5, 6, 8}, down_servers<power_loss>},
+    {"gc-pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_one_client, "pause"},
+    {"gc-pause", "servers", false, {4, 4, 6, 5, 4, 6, 3}, pause_servers, "server-pause"},
+    {"crash", "the client", false, {3, 3, 3, 1, 1, 3, 3}, crash_one_client, "client-crash"},
+    {"crash",
+     "servers",
+     false,
+     {19, 44, 39, 1, 4, 4, 15},
+     down_servers<crash_kind>,
+     "server-restart"},
+    {"power-loss",
+     "servers",
+     false,
+     {23, 33, 46, 6, 5, 6, 8},
+     down_servers<power_loss>,
+     "server-restart"},
     {"state-loss", "servers", false, {15, 42, 38, 6, 6, 8, 18}, down_servers<state_loss>},
-    {"clock-jump", "servers", false, {4, 21, 29, 1, 0, 2, 8}, servers_jump},
-    {"clock-jump", "a client", false, {5, 3, 5, 5, 4, 5, 2}, one_client_jumps},
+    {"clock-jump", "servers", false, {4, 21, 29, 1, 0, 2, 8}, servers_jump, "server-clock-jump"},
+    {"clock-jump", "a client", false, {5, 3, 5, 5, 4, 5, 2}, one_client_jumps, "client-clock-jump"},
     {"clock-drift", "servers", true, {10}, servers_drift},
     {"clock-drift", "every second client", true, {3}, clients_drift},
     {"partition", "the client and the servers", false, {0, 11, 11, 4, 3, 3, 6}, cut_client},
     {"partition", "replies", false, {1, 3, 3, 1, 1, 2, 3}, cut_replies},
     {"partition", "requests", false, {0, 5, 5, 3, 3, 5, 6}, cut_requests},
-    {"partition", "the primary", false, {4, 8, 12, 7, 5, 5, 4}, cut_primary},
+    {"partition", "the primary", false, {4, 8, 12, 7, 5, 5, 4}, cut_primary, "server-partition"},
     {"partition", "the network", false, {10, 9, 21, 24, 22, 20, 16}, cut_network},
     {"delay", "one message", false, {0, 3, 1, 4, 2, 4, 3}, delay_servers},
-    {"delay", "replies for a while", false, {0, 3, 1, 4, 2, 4, 3}, slow_replies},
-    {"delay", "the effect", false, {6, 7, 5, 75, 8, 7, 9}, delay_effect},
-    {"delay", "all paths", true, {1}, slow_paths},
+    {"delay", "replies for a while", false, {0, 3, 1, 4, 2, 4, 3}, slow_replies, "late-reply"},
+    {"delay", "the effect", false, {6, 7, 5, 75, 8, 7, 9}, delay_effect, "delayed-write"},
+    {"delay", "all paths", true, {1}, slow_paths, "message-delay"},
     {"loss", "all paths", true, {16}, lossy_paths},
     {"loss", "the next messages", false, {4, 10, 9, 6, 5, 6, 5}, lose_next},
     {"duplicate", "all paths", true, {1}, odd_datagrams<duplicate_kind>},
@@ -328,8 +339,10 @@ Arsenal::Arsenal(const DrawOptions& options)
   const Backend& backend = *find_backend(options.base.lock);
   steps_.insert(steps_.end(), backend.steps.begin(), backend.steps.end());
   for (const Blow& blow : all_blows) {
-    const auto& kinds = options.faults;
-    if (std::find(kinds.begin(), kinds.end(), blow.kind) != kinds.end()) blows_.push_back(&blow);
+    const auto selects = [&](const std::string& name) {
+      return name == (find_named_fault(name) != nullptr ? blow.name : blow.kind);
+    };
+    if (std::ranges::any_of(options.faults, selects)) blows_.push_back(&blow);
   }
 }
 

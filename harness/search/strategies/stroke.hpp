@@ -28,6 +28,7 @@ struct Blow {
   /// Appends its faults, which strike at `when`.
   void (*strike)(Scenario& scenario, const Backend& backend, const Trigger& when,
                  Random& random) = nullptr;
+  std::string_view name{};  // selects it too, if it is one of the named faults
 };
 
 /// Where a plan strikes. Its `salt` decides lengths and amounts.

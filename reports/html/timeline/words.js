@@ -6,8 +6,8 @@ function make(tag, text, attributes = {}) {
   return element;
 }
 
-const guaranteeFailed = data.verdicts.some((one) => one.status === "violated" && one.claimed);
-const wordOf = { violated: guaranteeFailed ? "FAIL" : "WARN", unknown: "UNKNOWN", holds: "PASS" };
+const runFailed = data.verdicts.some((one) => one.status === "violated" && one.must_pass);
+const wordOf = { violated: runFailed ? "FAIL" : "WARN", unknown: "UNKNOWN", holds: "PASS" };
 const labelOf = {
   fail: "✗ FAIL", unknown: "? UNKNOWN", pass: "✓ PASS", "not-tested": "– NOT TESTED", metric: "INFO",
 };
@@ -21,11 +21,11 @@ function writeBanner() {
   for (const line of data.about) banner.append(make("p", brief(line, 1000)));
   const list = make("ul", undefined, { class: "verdicts", "aria-label": "Properties" });
   for (const verdict of data.verdicts) {
-    const word = verdict.result === "fail" && !verdict.claimed ? "! WARN" : labelOf[verdict.result];
+    const word = verdict.result === "fail" && !verdict.must_pass ? "! WARN" : labelOf[verdict.result];
     const checked = verdict.result !== "not-tested" && verdict.result !== "metric";
     const item = make("li", undefined,
                       { class: checked ? verdict.status : verdict.result, title: brief(verdict.explanation, 1000) });
-    const promise = verdict.claimed || verdict.status === "holds" || !checked ? "" : " (not guaranteed)";
+    const promise = verdict.must_pass || verdict.status === "holds" || !checked ? "" : " (not guaranteed)";
     item.append(make("b", word), ` ${verdict.property}${promise}`);
     list.append(item);
   }

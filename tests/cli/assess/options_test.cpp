@@ -137,7 +137,8 @@ TEST(NamesOfFaults, TranslateOnlyIntoNamesThatExist) {
 TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> commands{
       {{"run", "write-after-pause"}, "fail"},
-      {{"sweep", "redlock", "-f", "pause", "-n", "50"}, "warn"},
+      {{"sweep", "redlock", "-f", "pause", "-n", "50"}, "fail"},
+      {{"run", "write-after-pause", "--require", "linearizable"}, "warn"},
       {{"explain", "write-after-pause"}, "fail"},
       {{"list", "faults"}, "ok"},
       {{"version"}, "ok"},

@@ -36,7 +36,7 @@ TEST_F(Check, AnExportWithoutAFileNameGoesIntoTheOutputDirectory) {
   EXPECT_THAT(content(path("out/graph.dot")), HasSubstr("digraph"));
 }
 
-TEST_F(Check, AHistoryInWhichNothingSucceededIsSaidToShowNothing) {
+TEST_F(Check, AHistoryInWhichNothingSucceededCannotPass) {
   const std::string call = "{:process 0 :type :invoke :f :acquire}\n";
   const auto notes = [&](const std::string& history) {
     return run_json({"check", "--model", "owner-mutex", file("h.edn", history)}).at("notes");
@@ -45,6 +45,7 @@ TEST_F(Check, AHistoryInWhichNothingSucceededIsSaidToShowNothing) {
   EXPECT_EQ(notes(failed).size(), 1U);
   EXPECT_EQ(notes(call), notes(failed));
   EXPECT_EQ(notes(call + "{:process 0 :type :ok :f :acquire}").size(), 0U);
+  EXPECT_EQ(check(file("failed.edn", failed)).code, ExitCode::undecided);
   expect_cli_golden("check/nothing_succeeded", check(file("failed.edn", failed)).out);
 }
 

@@ -31,7 +31,9 @@ void each_is(const std::filesystem::path& folder, const std::string& model, Exit
   NEEDS(folder);
   std::size_t count = 0;
   for (const auto& file : files_in(folder)) {
-    EXPECT_EQ(verdict(file, model), expected) << file;
+    // No operation of this history succeeded, so it shows nothing.
+    const bool is_empty = file.filename() == "mongodb-v0-ack-rollback-11.edn";
+    EXPECT_EQ(verdict(file, model), is_empty ? ExitCode::undecided : expected) << file;
     ++count;
   }
   EXPECT_GT(count, 0u) << "nothing in " << folder;

@@ -118,10 +118,10 @@ TEST_F(AnswerFirst, SLOW_QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
   }
 }
 
-TEST_F(AnswerFirst, SLOW_LostUpdatesThatExitWith0AreAWarning) {
-  expect_answer(redlock_sweep, "WARN", ExitCode::met);
-  expect_answer(redlock_sweep + require_no_loss, "FAIL", ExitCode::violation);
-  expect_cli_golden("answer/warning_sweep", without_time(lockstep_with(redlock_sweep)));
+TEST_F(AnswerFirst, SLOW_LostUpdatesFailAlthoughNoGuaranteeIsViolated) {
+  expect_answer(redlock_sweep, "FAIL", ExitCode::violation);
+  expect_answer(redlock_sweep + Words{"--require", "belief-exclusion"}, "WARN", ExitCode::met);
+  expect_cli_golden("answer/damaging_sweep", without_time(lockstep_with(redlock_sweep)));
 }
 
 TEST_F(AnswerFirst, AFailureWithoutLostUpdatesSaysSo) {

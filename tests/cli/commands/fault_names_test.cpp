@@ -64,7 +64,7 @@ TEST(FaultNames, TheMatrixSuggestsATestForAFaultWithoutAColumn) {
 
 TEST(FaultNames, ExhaustGivesTheSameJsonForOldAndNewNames) {
   expect_same_json({"exhaust", "redis-setpx", "--max-faults", "1", "--faults"},
-                   {{"gc-pause", "pause"},
+                   {{"pause", "client-pause"},
                     {"delay", "late"},
                     {"loss", "lost"},
                     {"partition", "lost"},
@@ -90,7 +90,7 @@ TEST(FaultNames, TextShowsTheNewNameAndJsonKeepsTheOldOne) {
   expect({"envelope", "redis-setpx", "-d", "2s", "--runs", "1", "--columns", "2", "--x",
           "jump=0..1s", "--y", "lease=1s..2s"},
          "clock-jump from", R"("name": "jump")");
-  expect({"exhaust", "redis-setpx", "--kinds", "pause"}, "\n  gc-pause ", R"("resource": "RP0")");
+  expect({"exhaust", "redis-setpx", "--kinds", "late"}, "\n  delay ", R"("resource": "RP0")");
 }
 
 }  // namespace

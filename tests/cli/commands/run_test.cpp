@@ -77,9 +77,9 @@ TEST_F(Run, AnExpectedViolationThatIsNotFoundExitsWith1) {
   EXPECT_EQ(run({"--expect", "violation"}).code, ExitCode::violation);
 }
 
-TEST_F(Run, ASavedScenarioSaysWhyItsExitCodeIsNotThatOfItsBug) {
+TEST_F(Run, ASavedScenarioFailsOnItsDamageAndItsFixSaysWhyItStillFails) {
   const Ran bug = lockstep_with({"run", "ninety-second-packet"});
-  EXPECT_EQ(bug.code, ExitCode::met);
+  EXPECT_EQ(bug.code, ExitCode::violation);
   expect_cli_golden("run/exit_code_of_bug", paragraphs_in(bug.out).back());
   const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
   EXPECT_EQ(fixed.code, ExitCode::violation);

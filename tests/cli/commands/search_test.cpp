@@ -33,7 +33,7 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
   const std::vector<std::string> tail = {"--resource", "RP2", "--set", "operations=1", "--json"};
   std::vector<std::string> sweep = {"sweep",      "redis-fence-atomic", "--strategy",
                                     "exhaustive", "--faults",           "gc-pause,delay"};
-  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--kinds", "pause,late"};
+  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--kinds", "gc-pause,late"};
   sweep.insert(sweep.end(), tail.begin(), tail.end());
   exhaust.insert(exhaust.end(), tail.begin(), tail.end());
   const auto without_clock = [](const std::string& json) {
@@ -51,7 +51,7 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
 
 TEST_F(SearchVerbs, ExhaustSaysItsBound) {
   const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "RP2", "--kinds",
-                                 "pause,late", "--set", "operations=1"});
+                                 "gc-pause,late", "--set", "operations=1"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   expect_cli_golden("exhaust/bound", ran.out.substr(0, ran.out.rfind("\n\n")));
 }

@@ -40,7 +40,7 @@ TEST_F(Aliases, ResourcePoliciesGiveTheSameRun) {
 
 TEST_F(Aliases, FaultsGiveTheSameRuns) {
   for (const char* command : {"run redis-setpx", "sweep redis-setpx -n 4 --no-shrink"}) {
-    expect_same(command, "-f gc-pause,crash", "-f pause,crash");
+    expect_same(command, "-f client-pause,crash", "-f pause,crash");
     expect_same(command, "-f usual", "-f default");
   }
 }
@@ -63,9 +63,9 @@ TEST_F(Aliases, SLOW_LeaseSetsTheTimeoutOfEachLock) {
 }
 
 TEST_F(Aliases, OptionsGiveTheSameSearch) {
-  expect_same("exhaust redis-setpx", "--faults 2 --kinds pause,late",
+  expect_same("exhaust redis-setpx", "--faults 2 --kinds gc-pause,late",
               "--max-faults 2 --faults gc-pause,delay");
-  expect_same("sweep redis-setpx --strategy exhaustive", "--placed 2 -f gc-pause",
+  expect_same("sweep redis-setpx --strategy exhaustive", "--placed 2 -f client-pause",
               "--max-faults 2 -f pause");
   expect_same("envelope redis-setpx --columns 2 -d 10s",
               "--seeds 2 --x pause=0..9s --y lease=1s..5s",
@@ -106,7 +106,7 @@ TEST_F(Aliases, SLOW_WorkInLockstepJson) {
     return result_of("ci", file("lockstep.json", start + fields + "}]}"));
   };
   EXPECT_EQ(check(R"("resource": "fence-all", "faults": ["pause"], "settings": {"ttl": "3s"})"),
-            check(R"("resource": "RP2", "faults": ["gc-pause"], "settings": {"lease": "3s"})"));
+            check(R"("resource": "RP2", "faults": ["client-pause"], "settings": {"lease": "3s"})"));
   EXPECT_EQ(check(R"("faults": ["default"], "settings": {"ttl": "3s"})"),
             check(R"("faults": ["usual"], "settings": {"lease": "3s"})"));
 }

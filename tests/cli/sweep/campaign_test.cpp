@@ -29,7 +29,7 @@ class Campaigns : public ScratchFolder {
 
   std::string shown(const std::string& file) {
     const Ran ran = lockstep_with({"campaign", path(file), "--json"});
-    EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+    EXPECT_EQ(ran.err, "");
     return ran.out;
   }
 };
@@ -48,10 +48,10 @@ TEST_F(Campaigns, TellsWhatAPlainSweepTells) {
   EXPECT_EQ(without_clock(kept.out), without_clock(plain.out));
 }
 
-TEST_F(Campaigns, ShowingOneIsNoJudgement) {
+TEST_F(Campaigns, ShowingOneHasTheExitCodeOfItsSweep) {
   EXPECT_EQ(sweep("a.sqlite").code, ExitCode::violation);
   const Ran shown = lockstep_with({"campaign", path("a.sqlite")});
-  EXPECT_EQ(shown.code, ExitCode::met);
+  EXPECT_EQ(shown.code, ExitCode::violation);
   EXPECT_THAT(shown.out, HasSubstr("FAIL "));
   EXPECT_EQ(sweep("a.sqlite", {"--resume"}).code, ExitCode::violation);
 }
@@ -69,7 +69,7 @@ TEST_F(Campaigns, FourShardsMergedInAnyOrderAreTheWhole) {
     std::vector<std::string> args = {"merge", path("merged.sqlite")};
     for (const std::string& shard : order) args.push_back(path(shard + "-of-4.sqlite"));
     const Ran merged = lockstep_with(args);
-    EXPECT_EQ(merged.code, ExitCode::met) << merged.err;
+    EXPECT_EQ(merged.code, ExitCode::violation) << merged.err;
     EXPECT_THAT(merged.out, HasSubstr("contains 60 of 60 runs"));
     EXPECT_EQ(shown("merged.sqlite"), shown("whole.sqlite"));
     std::filesystem::remove(path("merged.sqlite"));
@@ -124,12 +124,13 @@ TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
     EXPECT_EQ(result->first_diverged_seed, 4u);
   }
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
+  EXPECT_EQ(told.code, ExitCode::diverged);
   EXPECT_THAT(told.out, HasSubstr("warning: 1 run gave up; seed 3: gave up after 7 events"));
   EXPECT_THAT(told.out, HasSubstr("warning: 1 run diverged; seed 4: the clocks differ"));
   EXPECT_THAT(shown("a.sqlite"), HasSubstr("\"given_up\": 1"));
 }
 
-TEST_F(Campaigns, WhatTheLockNeverPromisedIsToldSo) {
+TEST_F(Campaigns, DamageFailsAlthoughTheLockNeverPromisedOtherwise) {
   sweep("a.sqlite");
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
   expect_cli_golden("campaign/properties", paragraphs_in(told.out).at(1));
@@ -182,7 +183,7 @@ TEST_F(Campaigns, AFileThatIsThereIsNotTakenForAnother) {
 TEST_F(Campaigns, EachFailureCanBeRunAgain) {
   sweep("a.sqlite");
   const Ran ran = lockstep_with({"campaign", path("a.sqlite"), "-o", path("failures")});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("belief-exclusion"));
   const std::vector<std::string> files = names("failures");
   const std::string page = content(path("failures/index.html"));
@@ -208,7 +209,7 @@ TEST_F(Campaigns, SLOW_FailuresAreShrunkOnceAndMergedWithTheirFiles) {
   sweep("a.sqlite", {"--shard", "1/2"});
   sweep("b.sqlite", {"--shard", "2/2"});
   const Ran first = lockstep_with({"campaign", path("a.sqlite"), "--shrink"});
-  EXPECT_EQ(first.code, ExitCode::met) << first.err;
+  EXPECT_EQ(first.code, ExitCode::violation) << first.err;
   const std::size_t failures = count_of(shown("a.sqlite"), "\"pattern\"");
   EXPECT_EQ(count_of(first.err, "shrunk to "), failures);
   EXPECT_EQ(count_of(first.out, "    shrunk to "), failures) << first.out;
@@ -218,7 +219,7 @@ TEST_F(Campaigns, SLOW_FailuresAreShrunkOnceAndMergedWithTheirFiles) {
   for (const auto& order : {std::array{"a", "b", "a"}, std::array{"b", "a", "b"}}) {
     std::vector<std::string> args = {"merge", path(std::string(order[0]) + "-first.sqlite")};
     for (const char* file : order) args.push_back(path(std::string(file) + ".sqlite"));
-    EXPECT_EQ(lockstep_with(args).code, ExitCode::met);
+    EXPECT_EQ(lockstep_with(args).code, ExitCode::violation);
   }
   EXPECT_EQ(shown("a-first.sqlite"), shown("b-first.sqlite"));
   EXPECT_EQ(lockstep_with({"campaign", path("a-first.sqlite"), "--shrink"}).err, "");
@@ -303,7 +304,7 @@ TEST_F(Campaigns, AMergeWithoutRoomSaysToRunItAgainAndThatWorks) {
     ::setrlimit(RLIMIT_FSIZE, &small);
   });
   EXPECT_THAT(content(path("messages")), HasSubstr("free some disk space, then run it again\n"));
-  EXPECT_EQ(lockstep_with(merge).code, ExitCode::met);
+  EXPECT_EQ(lockstep_with(merge).code, ExitCode::violation);
 }
 
 TEST_F(Campaigns, AReadOnlyFileIsOneClearError) {

@@ -1,4 +1,4 @@
-#include "harness/analysis/envelope.hpp"
+#include "harness/assess/experiments/envelope.hpp"
 
 #include <gtest/gtest.h>
 
@@ -53,7 +53,7 @@ TEST(Envelope, SafeAndUnsafeAreAStepApartAndReallySo) {
     for (const EnvelopeLine& line : lines_of(column)) {
       ++lines;
       EXPECT_LE(std::abs(line.unsafe - line.safe), (y.high - y.low) / options.steps + 1);
-      EXPECT_TRUE(breaks(scenario_at(base, x, column.x, y, line.unsafe, line.seed)));
+      EXPECT_TRUE(breaks(column.unsafe_run.value()));
       for (std::uint64_t seed = base.seed; seed < base.seed + options.seeds; ++seed) {
         EXPECT_FALSE(breaks(scenario_at(base, x, column.x, y, line.safe, seed)));
       }
@@ -80,7 +80,45 @@ TEST(Envelope, FindsTheLineWhenMoreOfYIsSafer) {
   const std::vector<EnvelopeLine> lines = lines_of(column);
   ASSERT_EQ(lines.size(), 1u);
   EXPECT_GT(lines[0].safe, lines[0].unsafe);
-  EXPECT_TRUE(breaks(scenario_at(base, x, column.x, y, lines[0].unsafe, lines[0].seed)));
+  EXPECT_TRUE(breaks(column.unsafe_run.value()));
+}
+
+/// The largest safe size of a fault, with a 3 s lease and one random run for each point.
+Duration safe_size(const std::string& lock, Duration work, const std::string& fault,
+                   bool counts_damage = false) {
+  Scenario base;
+  base.lock = lock;
+  base.duration = 12s;
+  fill_defaults(base);
+  base.lock_settings.put("lease", Duration(3s));
+  base.workload_settings.put("work_max", work);
+  const EnvelopeOptions options{.counts_damage = counts_damage, .seeds = 1, .columns = 1};
+  const Envelope envelope = envelope_of(base, *parse_axis("loss=0..1%", base),
+                                        *parse_axis(fault + "=0..4s", base), options);
+  return Duration(lines_of(envelope.columns.at(0)).at(0).safe);
+}
+
+TEST(Envelope, APauseIsSafeOnlyIfTheLongestWorkLeavesRoomForIt) {
+  const Duration safe = safe_size("redis-setpx", 2s, "pause");
+  EXPECT_LT(safe, 1s);
+  EXPECT_GT(safe, 850ms);
+}
+
+TEST(Envelope, APauseIsTriedJustBeforeARenewal) {
+  // The watchdog renews after a third of the lease.
+  const Duration safe = safe_size("redis-watchdog", 2500ms, "pause");
+  EXPECT_LE(safe, 2s);
+  EXPECT_GT(safe, 1850ms);
+}
+
+TEST(Envelope, AJumpIsTriedOnTheClockThatMeasuresTheLease) {
+  const Duration safe = safe_size("redis-setpx", 2s, "jump");
+  EXPECT_LT(safe, 1s);
+  EXPECT_GT(safe, 850ms);
+}
+
+TEST(Envelope, ALateWriteIsUnsafeAlthoughItsHolderChecksTheLease) {
+  EXPECT_LE(safe_size("redis-setpx-lease", 2s, "pause", true), 1s);
 }
 
 TEST(Envelope, DoesNotCallSafeWhatThereIsNoScenarioFor) {

@@ -11,7 +11,7 @@ cd "$work"
 # parallel exits with the number of shards that found a violation.
 parallel "$lockstep" sweep ./sentinel_worker.py --service redis-sentinel --runs 8 --workers 1 \
   --faults partition,power-loss --shard '{}/2' --campaign 'shard-{}.sqlite' -q ::: 1 2 || [[ $? -le 2 ]]
-"$lockstep" merge all.sqlite shard-1.sqlite shard-2.sqlite
+"$lockstep" merge all.sqlite shard-1.sqlite shard-2.sqlite || [[ $? == 1 ]]
 [[ $(sqlite3 all.sqlite 'SELECT count(*) FROM run') == 8 ]]
 "$lockstep" campaign all.sqlite -o failures || [[ $? == 1 ]]
 "$lockstep" run failures/failure.1.toml -o again | tee said || [[ $? == 1 ]]

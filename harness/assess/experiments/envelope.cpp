@@ -1,15 +1,21 @@
-#include "harness/analysis/envelope.hpp"
+#include "harness/assess/experiments/envelope.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "backends/backend.hpp"
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
+#include "core/damage.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/random.hpp"
 #include "harness/analysis/thresholds.hpp"
+#include "harness/assess/experiments/worst_moments.hpp"
+#include "harness/assess/status/exposure.hpp"
+#include "harness/draw.hpp"
 #include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
@@ -56,32 +62,61 @@ Result<Axis> invalid(std::string text) {
   return fail(ErrorCode::invalid, std::move(text));
 }
 
+/// The axis's fault at that size, for the client that reaches its moment.
+Fault fault_on_axis(const Axis& axis, std::int64_t value) {
+  return {.kind = axis.fault,
+          .targets = {"self"},
+          .when = {},
+          .lasts = Duration(axis.length ? value : 0),
+          .amount = axis.length ? 0 : value};
+}
+
+bool is_of_clock(const Fault& fault) {
+  return fault.kind == FaultKindId::clock_jump || fault.kind == FaultKindId::clock_drift;
+}
+
 /// A fault of that size that meets a hold, where and when the seed says.
 void add_fault(Scenario& scenario, const Axis& axis, std::int64_t value, Random random) {
   if (value == 0) return;
   static constexpr std::string_view steps[] = {"granted", "read", "checked", "wrote"};
-  Fault fault;
-  fault.kind = axis.fault;
+  Fault fault = fault_on_axis(axis, value);
   fault.when.step = std::string(steps[random.below(4)]);
   fault.when.occurrence = static_cast<std::uint32_t>(random.between(1, 4));
-  fault.targets = {"self"};
-  if (axis.length) {
-    fault.lasts = Duration(value);
-  } else {
-    fault.amount = value;
-  }
-  const bool clock = fault.kind == "clock-jump" || fault.kind == "clock-drift";
-  if (clock) {
-    const NodeNames names = node_names(scenario);
-    std::vector<std::string> nodes = names.clients;
-    nodes.insert(nodes.end(), names.servers.begin(), names.servers.end());
+  if (is_of_clock(fault)) {
+    const Cluster cluster = cluster_of(scenario);
+    std::vector<std::string> nodes = cluster.clients;
+    nodes.insert(nodes.end(), cluster.servers.begin(), cluster.servers.end());
     fault.targets = {random.below(2) == 0 ? nodes.front() : random.pick(nodes)};
-    if (random.below(2) == 0) fault.targets = {names.servers.front()};
+    if (random.below(2) == 0) fault.targets = {cluster.servers.front()};
     if (random.below(2) == 0) fault.amount = -value;
   }
   // A clock runs wrong from the start.
   if (fault.kind == "clock-drift") fault.when = Trigger{};
   scenario.faults.push_back(std::move(fault));
+}
+
+/// The ways in which a fault of that size can do the most harm. A lease ends too early if the
+/// clocks that measure it are ahead, which may be the servers' or the rivals', or if the holder's
+/// is behind.
+std::vector<std::vector<Fault>> worst_variants(const Scenario& scenario, const Axis& axis,
+                                               std::int64_t value) {
+  if (axis.fault.empty() || value == 0) return {{}};
+  const Fault fault = fault_on_axis(axis, value);
+  if (!is_of_clock(fault)) return {{fault}};
+  const NodeNames names = node_names(scenario);
+  std::vector<std::vector<Fault>> variants;
+  for (const std::vector<std::string>& nodes :
+       {names.servers, names.clients, {names.clients.front()}}) {
+    for (const std::int64_t amount : {value, -value}) {
+      std::vector<Fault>& variant = variants.emplace_back();
+      for (const std::string& node : nodes) {
+        variant.push_back(fault);
+        variant.back().targets = {node};
+        variant.back().amount = amount;
+      }
+    }
+  }
+  return variants;
 }
 
 void put_on_axis(Scenario& scenario, const Axis& axis, std::int64_t value, std::uint64_t purpose) {
@@ -103,6 +138,8 @@ struct PlanePoint {
   PointState state{};
   std::uint64_t seed = 0;
   std::string why{};
+  std::optional<Scenario> run{};  // that shows an unsafe point
+  bool is_violated = false;       // in that run, and not only exposed
 };
 
 /// What the runs of a point put to the test.
@@ -168,6 +205,70 @@ class EnvelopeSearch {
   PlanePoint measure(std::int64_t x, std::int64_t place) {
     PlanePoint point;
     point.y = result_.y.at(place, options_.steps);
+    const auto problems =
+        problems_of(scenario_at(base_, result_.x, x, result_.y, point.y, base_.seed));
+    if (!problems.empty()) return refused(std::move(point), problems.front());
+    for (const Scenario& scenario : worst_runs(x, point.y)) {
+      if (interrupted()) return point;
+      Outcome outcome = counted(watched_run(scenario, run_options(), options_.bounds));
+      if (note_harm(point, outcome)) return point;
+      if (point.state == PointState::safe && !ended_well(outcome)) {
+        point.state = PointState::undecided;
+        point.why = why_open(outcome);
+      }
+    }
+    return with_random_runs(std::move(point), x);
+  }
+
+  static PlanePoint refused(PlanePoint point, const Problem& problem) {
+    point.state = PointState::refused;
+    point.why = fmt::format("{}: {}", problem.where, problem.what);
+    return point;
+  }
+
+  std::vector<Scenario> worst_runs(std::int64_t x, std::int64_t y) const {
+    const auto of_setting = [](const Axis& axis, std::int64_t value) {
+      return axis.fault.empty() ? value : 0;
+    };
+    const Scenario calm = scenario_at(base_, result_.x, of_setting(result_.x, x), result_.y,
+                                      of_setting(result_.y, y), base_.seed);
+    const assess::WorstMoments moments(calm, options_.bounds);
+    std::vector<Scenario> runs;
+    for (const std::vector<Fault>& first : worst_variants(calm, result_.x, x)) {
+      for (std::vector<Fault>& faults : worst_variants(calm, result_.y, y)) {
+        faults.insert(faults.end(), first.begin(), first.end());
+        std::ranges::move(moments.runs_with(faults), std::back_inserter(runs));
+      }
+    }
+    std::erase_if(runs, [](const Scenario& run) { return !problems_of(run).empty(); });
+    return runs;
+  }
+
+  /// Makes the point unsafe if the run is violated or exposed. Returns whether it is violated.
+  bool note_harm(PlanePoint& point, Outcome& outcome) const {
+    const ResourcePolicy resource = outcome.scenario.resource;
+    const bool is_violated = std::ranges::any_of(outcome.verdicts, [&](const Verdict& one) {
+      return one.status == Status::violated &&
+             (one.property == options_.property ||
+              (options_.counts_damage && is_damage(one.property, resource)));
+    });
+    if (!is_violated && (point.run || !outlasts_lease(outcome.record))) return false;
+    point = {point.y, PointState::unsafe, outcome.scenario.seed, {}, outcome.scenario, is_violated};
+    return is_violated;
+  }
+
+  /// Whether only the lack of a rival at that moment prevented a violation.
+  bool outlasts_lease(Record& record) const {
+    const bool late_write_counts =
+        base_.resource == ResourcePolicy::none &&
+        (options_.counts_damage || options_.property == "effect-exclusion" ||
+         options_.property == "no-lost-update");
+    if (!late_write_counts && options_.property != "belief-exclusion") return false;
+    if (!late_write_counts) record.resource.clear();
+    return assess::overrun_in(record) > 0s;
+  }
+
+  PlanePoint with_random_runs(PlanePoint point, std::int64_t x) {
     Met met;
     // The seed that broke a neighbour is the likeliest to break here.
     const std::uint64_t first = last_seed_;
@@ -175,18 +276,16 @@ class EnvelopeSearch {
       const std::uint64_t seed = i == 0 ? first : base_.seed + i - 1;
       if (i > 0 && seed == first) continue;
       const Scenario scenario = scenario_at(base_, result_.x, x, result_.y, point.y, seed);
-      if (const auto problems = problems_of(scenario); !problems.empty()) {
-        point.state = PointState::refused;
-        point.why = fmt::format("{}: {}", problems.front().where, problems.front().what);
+      if (const auto problems = problems_of(scenario); !problems.empty())
+        return refused(std::move(point), problems.front());
+      Outcome outcome = counted(run_by_origin(scenario, options_.bounds, run_options()));
+      if (note_harm(point, outcome)) {
+        last_seed_ = seed;
         return point;
       }
-      const Outcome outcome = run_one(scenario);
-      if (violation_of(outcome, options_.property) != nullptr) {
-        point.state = PointState::unsafe;
-        point.seed = last_seed_ = seed;
-        point.why.clear();
-        return point;
-      }
+      if (point.state == PointState::unsafe) continue;
+      std::erase_if(outcome.verdicts,
+                    [&](const Verdict& one) { return one.property != options_.property; });
       met.holds += outcome.stats.holds;
       met.faults += outcome.stats.faults_in_hold;
       met.needs_fault = !scenario.faults.empty();
@@ -218,14 +317,16 @@ class EnvelopeSearch {
                        to_text(base_.duration));
   }
 
-  Outcome run_one(const Scenario& scenario) {
-    Outcome outcome =
-        run_by_origin(scenario, options_.bounds, RunOptions{.property = options_.property});
+  RunOptions run_options() const {
+    return options_.counts_damage ? RunOptions() : RunOptions{.property = options_.property};
+  }
+
+  Outcome counted(Outcome outcome) {
     ++result_.runs;
     result_.judged += !outcome.verdicts.empty();
     result_.without += does_not_apply(outcome);
     const auto told = [&](const std::string& text) {
-      return fmt::format("seed {}: {}", scenario.seed, text);
+      return fmt::format("seed {}: {}", outcome.scenario.seed, text);
     };
     if (!outcome.failure.empty() && ++result_.failures == 1) {
       result_.first_failure = told(outcome.failure);
@@ -283,6 +384,12 @@ EnvelopeColumn stretches_of(std::int64_t x, const std::vector<PlanePoint>& point
       all.back().to_seed = point.seed;
     }
   }
+  const std::vector<EnvelopeLine> lines = lines_of(column);
+  if (lines.empty()) return column;
+  const auto distance = [&](const PlanePoint& point) {
+    return std::tuple(!point.run, !point.is_violated, std::abs(point.y - lines.front().unsafe));
+  };
+  column.unsafe_run = std::ranges::min_element(points, {}, distance)->run;
   return column;
 }
 

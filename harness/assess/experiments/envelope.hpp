@@ -42,7 +42,8 @@ std::vector<std::string> axis_words();
 
 struct EnvelopeOptions {
   std::string property = "belief-exclusion";
-  std::uint64_t seeds = 20;  // of each point: it is safe when none of them violates the property
+  bool counts_damage = false;  // Damaged data is unsafe too.
+  std::uint64_t seeds = 20;    // of each point, besides the runs at its worst moments
   std::int64_t columns = 16;
   std::int64_t coarse = 8;  // parts of y's range between the points that every column measures
   std::int64_t steps =
@@ -52,8 +53,8 @@ struct EnvelopeOptions {
 };
 
 enum class PointState {
-  safe,       // the property holds with every seed, and some run put it to the test
-  unsafe,     // a seed violates it
+  safe,       // the property holds in every run, and some run put it to the test
+  unsafe,     // a run violates it, or would if a rival came at the right moment
   undecided,  // no seed violates it, and of some nothing is known
   refused,    // there is no such Scenario: a setting is out of its range
 };
@@ -75,6 +76,9 @@ struct Stretch {
 struct EnvelopeColumn {
   std::int64_t x = 0;
   std::vector<Stretch> stretches;
+  /// The violating run that is nearest to the first line. If no rival came in time at any point,
+  /// it is a run whose holder outlasts its lease.
+  std::optional<Scenario> unsafe_run{};
 
   /// Of the stretch that y lies in; none: between two.
   std::optional<PointState> at(std::int64_t y) const;
@@ -107,7 +111,7 @@ struct Envelope {
   bool undecided() const;
 };
 
-/// The Scenario of one seed at one point: where and when a fault strikes is the seed's.
+/// The random Scenario of one seed at one point: where and when a fault strikes is the seed's.
 Scenario scenario_at(const Scenario& base, const Axis& x, std::int64_t x_value, const Axis& y,
                      std::int64_t y_value, std::uint64_t seed);
 
