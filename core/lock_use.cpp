@@ -2,26 +2,35 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <ranges>
 #include <span>
 
 #include "core/digest.hpp"
+#include "core/row_stores.hpp"
 #include "core/without_ids.hpp"
 
 namespace lockstep {
 namespace {
 
-/// A program with a lock for each job has no end of locks, and its holds are all alike.
+/// A program with a lock for each job has no end of locks. Beyond these numbers, only the holds
+/// that a client did not release are learned, because those can leave their lock stuck.
 constexpr std::size_t most_learned_locks = 64;
 constexpr std::size_t most_learned_holds = 512;
+
+/// A program sends its release within this time of its `releases` line.
+constexpr Duration longest_delay_of_release = 200ms;
 
 using Requests = std::vector<const Event*>;
 
 /// What a client sent between its previous report and a hold.
 struct LeadUp {
   Requests requests;
-  bool is_first = false;  // Later ones begin with the release of the hold before.
+  bool is_first = false;  // Later ones may begin with the cleanup of the hold before.
+  /// The requests that are known to take the lock, however rare they are. The client undid them
+  /// when the hold ended, or they name the lock.
+  Requests takers{};
 };
 
 bool may_be_attempt(const Event& event, const EventLog& log) {
@@ -40,15 +49,90 @@ std::uint32_t hash_of_shape(const Event& event) {
   return hash_of_text(event.shape);
 }
 
-/// Tells the requests for two locks apart if they have one shape.
-std::uint32_t hash_of_subject(const Event& event) {
-  std::string text = event.shape + '\n';
-  if (!event.locks.empty()) return hash_of_text(text + event.locks.front().lock);
+/// The lock, key, file or rows that the request is about.
+std::string subject_of_request(const Event& event) {
+  if (!event.locks.empty()) return event.locks.front().lock;
+  std::string text;
   for (const DataAccess& access : event.accesses | std::views::take(1)) {
     text += access.object;
     for (const Field& field : access.where) text += '\n' + field.value.bytes;
   }
-  return hash_of_text(text);
+  return text;
+}
+
+/// Tells the requests for two locks apart if they have one shape.
+std::uint32_t hash_of_subject(const Event& event) {
+  return hash_of_text(event.shape + '\n' + subject_of_request(event));
+}
+
+bool has_operation(const Event& event, LockOperation::Kind kind) {
+  return std::ranges::count(event.locks, kind, &LockOperation::kind) > 0;
+}
+
+bool was_refused(const Event& request) {
+  return has_operation(request, LockOperation::Kind::acquire) &&
+         std::ranges::none_of(request.locks, &LockOperation::succeeded);
+}
+
+bool only_releases(const Event& event) {
+  using Kind = LockOperation::Kind;
+  if (has_operation(event, Kind::acquire)) return false;
+  return has_operation(event, Kind::release) || has_operation(event, Kind::remove) ||
+         (!has_rows(event.protocol) && event.accesses.size() == 1 &&
+          event.accesses.front().kind == DataAccess::Kind::remove);
+}
+
+/// Whether the request removes its subject, or overwrites certain rows without renewing a lease.
+bool may_undo(const Event& event) {
+  const auto changes_rows = [](const DataAccess& one) {
+    return one.writes() && !one.where.empty();
+  };
+  return only_releases(event) || (has_rows(event.protocol) && event.locks.empty() &&
+                                  std::ranges::any_of(event.accesses, changes_rows));
+}
+
+std::set<std::string> ids_in_name(std::string name) {
+  std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0; }, ' ');
+  std::set<std::string> ids;
+  for (const auto part : std::views::split(name, ' ')) {
+    const std::string word(part.begin(), part.end());
+    if (without_ids(word) != word) ids.insert(word);
+  }
+  return ids;
+}
+
+/// Whether the request acquires a key that has the lock's name, or all of its IDs.
+bool acquires_by_name(const Event& request, const std::string& lock) {
+  if (!has_operation(request, LockOperation::Kind::acquire)) return false;
+  const std::string key = subject_of_request(request);
+  const std::set<std::string> ids = ids_in_name(lock);
+  return key == lock || (!ids.empty() && std::ranges::includes(ids_in_name(key), ids));
+}
+
+/// `own` are all requests of the hold's client.
+Requests takers_of(const Belief& hold, const Requests& lead_up, const Requests& own) {
+  std::map<std::string, std::string_view> undone;  // the shape that undoes each subject
+  if (hold.to != never && hold.end == BeliefEnd::released) {
+    const WorldTime from = std::max(hold.from, hold.to - longest_delay_of_release);
+    for (auto later = std::ranges::lower_bound(own, from, {}, &Event::sent);
+         later != own.end() && (*later)->sent <= hold.to + longest_delay_of_release; ++later) {
+      if (may_undo(**later)) undone.try_emplace(subject_of_request(**later), (*later)->shape);
+    }
+  }
+  Requests takers;
+  std::set<std::string> changed;
+  for (const Event* request : std::views::reverse(lead_up)) {
+    const std::string subject = subject_of_request(*request);
+    const bool takes_lock = has_operation(*request, LockOperation::Kind::acquire);
+    // A key's expiry may be set between the request that takes it and the hold.
+    const bool sets_expiry = !takes_lock && has_operation(*request, LockOperation::Kind::renew);
+    if (!may_change(*request) || sets_expiry || !changed.insert(subject).second) continue;
+    const auto undo = undone.find(subject);
+    const bool is_undone = undo != undone.end() && undo->second != request->shape;
+    if (!was_refused(*request) && (is_undone || acquires_by_name(*request, hold.lock)))
+      takers.push_back(request);
+  }
+  return takers;
 }
 
 std::map<std::string, std::vector<LeadUp>> lead_ups_by_lock(const Record& record,
@@ -59,22 +143,35 @@ std::map<std::string, std::vector<LeadUp>> lead_ups_by_lock(const Record& record
   }
   std::map<std::string, std::vector<LeadUp>> lead_ups;
   std::map<std::string, std::set<WorldTime>> reports;  // by client
-  for (const Belief& hold : record.beliefs | std::views::take(most_learned_holds)) {
-    if (lead_ups.size() == most_learned_locks && !lead_ups.contains(hold.lock)) continue;
+  for (std::size_t count = 0; const Belief& hold : record.beliefs) {
     const std::string& client = record.processes.at(static_cast<std::size_t>(hold.process));
     std::set<WorldTime>& earlier = reports[client];
     const auto next = earlier.lower_bound(hold.from);
     const WorldTime since = next == earlier.begin() ? WorldTime{} : *std::prev(next);
-    const Requests& own = sent[client];
-    lead_ups[hold.lock].push_back({{std::ranges::lower_bound(own, since, {}, &Event::sent),
-                                    std::ranges::upper_bound(own, hold.from, {}, &Event::sent)},
-                                   earlier.empty()});
+    const bool is_first = earlier.empty();
     earlier.insert({hold.from, hold.to});
+    const bool is_beyond_limit =
+        ++count > most_learned_holds ||
+        (lead_ups.size() >= most_learned_locks && !lead_ups.contains(hold.lock));
+    if (is_beyond_limit && hold.end == BeliefEnd::released) continue;
+    const Requests& own = sent[client];
+    LeadUp& lead_up = lead_ups[hold.lock].emplace_back(
+        LeadUp{{std::ranges::lower_bound(own, since, {}, &Event::sent),
+                std::ranges::upper_bound(own, hold.from, {}, &Event::sent)},
+               is_first});
+    // The release of the lock before would make each of its holders look like a waiter for this
+    // one.
+    std::erase_if(lead_up.requests, [&](const Event* request) {
+      return !is_first && request->sent <= since + longest_delay_of_release &&
+             only_releases(*request);
+    });
+    lead_up.takers = takers_of(hold, lead_up.requests, own);
   }
   return lead_ups;
 }
 
-/// What most holds used beforehand, and at least one of them changed or locked.
+/// What any hold is known to have taken. Nothing shows that for a lock of an unknown kind, so what
+/// most holds used beforehand counts too, if one of them changed or locked it.
 std::set<std::string> data_of_lock(const std::vector<LeadUp>& lead_ups) {
   std::map<std::string, std::size_t> uses;
   std::set<std::string> changed;
@@ -89,6 +186,9 @@ std::set<std::string> data_of_lock(const std::vector<LeadUp>& lead_ups) {
     visible += used.empty() ? 0U : 1U;
   }
   std::erase_if(changed, [&](const std::string& object) { return 2 * uses[object] <= visible; });
+  for (const LeadUp& lead_up : lead_ups) {
+    for (const Event* taker : lead_up.takers) changed.merge(data_of(*taker));
+  }
   return changed;
 }
 
@@ -126,16 +226,21 @@ class Siblings {
       if (!shapes.insert(hash_of_shape(*request)).second) continue;
       ++holds_after_shape_[hash_of_shape(*request)];
       locks_after_subject_[hash_of_subject(*request)].insert(lock);
+      if (!was_refused(*request)) locks_after_success_[hash_of_subject(*request)].insert(lock);
     }
     visible_holds_ += shapes.empty() ? 0U : 1U;
   }
 
   /// False for the poll of a queue, which precedes other jobs too, and for a program's start or
-  /// housekeeping, which precedes few of them.
-  bool may_be_about(const std::string& lock, const Event& request) const {
-    if (2 * holds_after_shape_.at(hash_of_shape(request)) <= visible_holds_) return false;
-    const auto locks = locks_after_subject_.find(hash_of_subject(request));
-    return locks == locks_after_subject_.end() || locks->second == std::set{lock};
+  /// housekeeping, which precedes few of them and is not known to take any.
+  bool may_be_about(const std::string& lock, const LeadUp& lead_up, const Event& request) const {
+    const bool is_usual = 2 * holds_after_shape_.at(hash_of_shape(request)) > visible_holds_;
+    const bool is_taker = std::ranges::count(lead_up.takers, &request) > 0;
+    if (!is_usual && !is_taker) return false;
+    // A client that is refused a rare job goes on to a usual one.
+    const auto& followers = is_taker ? locks_after_success_ : locks_after_subject_;
+    const auto locks = followers.find(hash_of_subject(request));
+    return locks == followers.end() || locks->second == std::set{lock};
   }
 
  private:
@@ -143,6 +248,7 @@ class Siblings {
   std::map<std::uint32_t, std::size_t> holds_after_shape_;
   /// A client may try several jobs in turn, so only the last request of each shape counts.
   std::map<std::uint32_t, std::set<std::string>> locks_after_subject_;
+  std::map<std::uint32_t, std::set<std::string>> locks_after_success_;  // without refusals
 };
 
 }  // namespace
@@ -174,11 +280,13 @@ LockUses learn_lock_uses(const Record& record, const EventLog& log) {
     const bool may_have_siblings = without_ids(lock) != lock;
     const Siblings& family = siblings.at(without_ids(lock));
     for (const LeadUp& lead_up : lead_ups) {
-      if (has_first && !lead_up.is_first) continue;
       for (std::size_t distance = 0; const Event* request : std::views::reverse(lead_up.requests)) {
         if (std::ranges::none_of(data_of(*request), is_of_lock)) continue;
-        if (lead_ups.size() == 1 && !family.may_be_about(lock, *request)) continue;
-        closest.add(hash_of_subject(*request), lock, ++distance);
+        if (lead_ups.size() == 1 && !family.may_be_about(lock, lead_up, *request)) continue;
+        ++distance;
+        if (has_first && !lead_up.is_first && std::ranges::count(lead_up.takers, request) == 0)
+          continue;
+        closest.add(hash_of_subject(*request), lock, distance);
         if (!may_have_siblings) closest.add(hash_of_shape(*request), lock, distance);
       }
     }

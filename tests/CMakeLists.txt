@@ -149,7 +149,8 @@ foreach(part Suite Visit Login)
   lockstep_script_test(RecordedLoads.GiveTheRacesOfAnApplication/${part} cli 900
     cli/assess/recorded_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()
-foreach(kind Semaphores ReadWriteLocks Leases Uses JumpsOverAHiddenLease LateRivals)
+foreach(kind Semaphores ReadWriteLocks Leases Uses JumpsOverAHiddenLease LateRivals SeveralLocks
+    RequestedRuns)
   lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600
     cli/assess/lock_kinds_test.py SLOW $<TARGET_FILE:lockstep> ${kind})
 endforeach()

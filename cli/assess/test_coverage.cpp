@@ -8,6 +8,7 @@
 #include "cli/assess/dry_run.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
+#include "harness/assess/status/obligations.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -49,19 +50,48 @@ std::vector<std::string> replaced_servers(const Scenario& scenario) {
   return names;
 }
 
+Gap with_hint(Gap gap, const TestJob& job, const assess::SearchScope& scope) {
+  if (reports::uses_real_programs(job.options.base) && !scope.was_interrupted &&
+      job.selection.is_all) {
+    if (!gap.remedy.ends_with('.') && !gap.remedy.ends_with('?')) gap.remedy += '.';
+    gap.remedy += " To see what the programs do, add --dry-run.";
+  }
+  return gap;
+}
+
 std::vector<Gap> gaps_of_search(const assess::Plan& plan, const assess::Findings& findings,
                                 const TestJob& job, assess::SearchScope scope) {
   scope.parts = assess::parts_of(job.options.base, findings.evidence);
   std::vector<Gap> gaps = assess::untested_parts(plan, findings, scope);
   std::optional<Gap> missing = assess::missing_evidence(findings, scope);
-  if (!missing) return gaps;
-  if (reports::uses_real_programs(job.options.base) && !scope.was_interrupted &&
-      job.selection.is_all) {
-    if (!missing->remedy.ends_with('.') && !missing->remedy.ends_with('?')) missing->remedy += '.';
-    missing->remedy += " To see what the programs do, add --dry-run.";
-  }
-  gaps.push_back(std::move(*missing));
+  if (missing) gaps.push_back(with_hint(std::move(*missing), job, scope));
   return gaps;
+}
+
+void add_obligations(const assess::Findings& findings, const TestJob& job,
+                     const assess::SearchScope& scope, reports::TestReport& report) {
+  const auto add = [&](LedgerKey::Kind kind, const assess::Obligation& one) {
+    // A bug ends the test, and what is left open then is no news.
+    if (findings.has_bug() && !scope.doubtful_check && one.obstacle && !one.is_violated) return;
+    const LedgerKey key{kind, one.name};
+    report.ledger.settle(key, one.is_violated && !scope.doubtful_check ? LedgerStatus::violated
+                                                                       : LedgerStatus::held);
+    if (!one.obstacle) return;
+    const bool is_about_programs = kind != LedgerKey::Kind::run;
+    report.ledger.obstruct(
+        key, is_about_programs ? with_hint(*one.obstacle, job, scope) : *one.obstacle);
+  };
+  for (const assess::Obligation& load : assess::load_obligations(findings, scope))
+    add(LedgerKey::Kind::load, load);
+  for (const assess::Obligation& lock : assess::lock_obligations(findings, scope))
+    add(LedgerKey::Kind::lock, lock);
+  if (const auto runs = assess::run_obligation(findings, scope)) add(LedgerKey::Kind::run, *runs);
+}
+
+bool has_open_entry(const reports::TestReport& report) {
+  return std::ranges::any_of(report.ledger.entries(), [](const auto& entry) {
+    return entry.second.status() == LedgerStatus::not_tested;
+  });
 }
 
 }  // namespace
@@ -78,7 +108,10 @@ assess::SearchScope scope_of(const TestJob& job, const assess::Plan& plan, const
                             .was_interrupted = end.was_interrupted,
                             .more_time = more_time(job, end.estimate),
                             .doubtful_check = end.doubtful_check,
-                            .relies_on_comparison = end.relies_on_comparison};
+                            .relies_on_comparison = end.relies_on_comparison,
+                            .lock = base.lock,
+                            .requested_runs = job.request.runs.value_or(0),
+                            .experiments = end.experiments};
   if (scope.is_program) scope.omissions = replaced_servers(base);
   if (!omissions_of(base).empty()) scope.omissions.emplace_back("what --dry-run lists as not used");
   return scope;
@@ -101,6 +134,7 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
                              .was_interrupted = scope.was_interrupted,
                              .has_only_saved_runs = job.has_only_saved_runs,
                              .skipped_trials = findings.skipped_attempts};
+  add_obligations(findings, job, scope, report);
   for (const auto& [point, coverage] : findings.points) {
     report.points[point.substr(point_prefix.size())] = coverage;
   }
@@ -117,7 +151,8 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
   if (!findings.excused_error.empty()) {
     report.warnings.push_back("the program exited with an error under " + findings.excused_error);
   }
-  if (!findings.obstacle.empty() && !main_gap_of(report).forbids_pass()) {
+  if (!findings.obstacle.empty() && !main_gap_of(report).forbids_pass() &&
+      !has_open_entry(report)) {
     report.warnings.push_back("some runs could not be checked: " + findings.obstacle);
   }
   return report;

@@ -13,11 +13,12 @@ struct SearchEnd {
   Duration estimate{};  // of the time for the whole search; zero if there is none
   std::optional<InvariantResult> doubtful_check{};  // It failed in the control runs too.
   bool relies_on_comparison = false;
+  std::uint64_t experiments = 0;  // of the search for races
 };
 
 assess::SearchScope scope_of(const TestJob& job, const assess::Plan& plan, const SearchEnd& end);
 
-/// Returns the report without its findings.
+/// Returns the report without its findings. Its ledger has the loads, locks and requested runs.
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
                                     const TestJob& job, const assess::SearchScope& scope);
 

@@ -95,6 +95,7 @@ class TestRun {
     RaceTest races(job_, findings, plan_->type());
     if (!end.doubtful_check) find_races(races, all, runs);
     end.relies_on_comparison = races.was_only_check();
+    end.experiments = races.result().experiments;
     end.was_interrupted = interrupt_.flag();
     const assess::SearchScope scope = scope_of(job_, *plan_, end);
     FinishedTest finished{coverage_report(*plan_, findings, job_, scope), {}};

@@ -18,6 +18,10 @@ namespace {
 /// After a bug, a longer budget does not delay the answer.
 constexpr Duration longest_search_after_bug = 60s;
 
+constexpr int most_empty_rounds = 4;
+/// The trials of one lock may reveal another. One that is left after these rounds forbids a pass.
+constexpr int most_rounds_for_new_locks = 3;
+
 /// A short run takes about as long as this many attempts.
 constexpr std::uint64_t attempts_per_short_run = 6;
 
@@ -42,13 +46,13 @@ bool has_final_bug(const Findings& findings, const SearchOptions& options) {
 /// Runs a round's trials on several threads, and adds their results in the order of the trials.
 class Round {
  public:
-  Round(Plan& plan, const SearchOptions& options, Findings& findings)
+  /// `shards` split the trials, apart from the probes.
+  Round(std::vector<Trial> all, std::uint64_t shards, Plan& plan, const SearchOptions& options,
+        Findings& findings)
       : plan_(plan), options_(options), findings_(findings) {
-    std::vector<Trial> all = plan.next_round();
     type_ = plan.type();
-    size_ = all.size();
     for (std::size_t i = 0; i < all.size(); ++i) {
-      if (!all[i].is_probe && i % options.shards != options.shard) continue;
+      if (!all[i].is_probe && i % shards != options.shard % shards) continue;
       progress_.work_planned += work_of(all[i]) + expected_work_after(all[i]);
       lanes_.emplace_back().steps.push_back({std::move(all[i])});
     }
@@ -66,8 +70,6 @@ class Round {
     if (options.on_progress) options.on_progress(progress_, std::nullopt);
     progress_.is_new_round = false;
   }
-
-  std::size_t trials_of_all_shards() const { return size_; }
 
   void run(WorkerPool& pool) {
     // Each kind of fault gets one run before any gets a second one.
@@ -261,32 +263,62 @@ class Round {
   std::vector<Trial> postponed_;  // by the lanes that were added
   bool has_ended_ = false;
   SearchProgress progress_;
-  std::size_t size_ = 0;
   std::size_t added_ = 0;
   std::size_t limit_ = 0;  // Later lanes do not count, even if they have run.
 };
 
-/// `trials` are those of all shards, so that they all make the same rounds.
-bool is_enough(const Findings& findings, std::uint64_t trials, const Plan& plan,
-               const SearchOptions& options) {
+bool has_requested_runs(const Findings& findings, std::uint64_t requested) {
+  // Runs without a result are made up for, unless hardly any run has one.
+  return findings.finished_trials >= requested + std::min(findings.unchecked_runs, requested - 1);
+}
+
+bool is_enough(const Findings& findings, const Plan& plan, const SearchOptions& options) {
   if (has_final_bug(findings, options)) return true;
   if (!plan.is_complete() || (plan.has_search_left() && !findings.has_bug())) return false;
-  if (options.runs) return trials >= *options.runs;
+  if (options.runs) return has_requested_runs(findings, *options.runs);
   const Duration budget =
       findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;
   return plan.has_used(budget);
+}
+
+/// The locks that need trials of their own, which they count as having from now on.
+std::map<std::string, LockEvidence> take_locks_without_trials(SeenLocks& seen) {
+  std::map<std::string, LockEvidence> locks = seen.distinct();
+  std::erase_if(locks, [](const auto& one) { return !one.second.is_reported; });
+  if (locks.size() < 2) return {};
+  std::erase_if(locks,
+                [](const auto& one) { return one.second.has_trials || !one.second.sighting; });
+  for (const auto& [name, lock] : locks) seen.by_family.at(name).has_trials = true;
+  return locks;
+}
+
+/// Any run may reveal a lock, so each shard tests all that it has seen.
+void test_each_lock(Plan& plan, const SearchOptions& options, Findings& findings,
+                    WorkerPool& pool) {
+  for (int round = 0; round < most_rounds_for_new_locks; ++round) {
+    if (findings.was_stopped || !findings.divergence.empty() || findings.has_bug()) return;
+    std::vector<Trial> trials = plan.trials_for_locks(take_locks_without_trials(findings.locks));
+    if (trials.empty()) return;
+    Round(std::move(trials), 1, plan, options, findings).run(pool);
+  }
 }
 
 }  // namespace
 
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
   Findings findings;
-  for (std::uint64_t trials = 0; !is_enough(findings, trials, plan, options);) {
-    Round round(plan, options, findings);
+  for (int empty_rounds = 0; !is_enough(findings, plan, options);) {
+    std::vector<Trial> trials = plan.next_round();
+    const std::size_t size = trials.size();
+    Round round(std::move(trials), options.shards, plan, options, findings);
     findings.has_all_rounds = plan.is_complete();
-    if (round.trials_of_all_shards() == 0) break;
-    trials += round.trials_of_all_shards();
+    // --faults may leave nothing of a round, and the next one has other seeds.
+    const bool may_go_on = options.runs && plan.is_complete() && !findings.planned.empty();
+    empty_rounds = size == 0 ? empty_rounds + 1 : 0;
+    if (empty_rounds > (may_go_on ? most_empty_rounds : 0)) break;
     round.run(pool);
+    if (!findings.was_stopped) findings.finished_trials += size;
+    if (plan.is_complete()) test_each_lock(plan, options, findings, pool);
     if (findings.was_stopped || !findings.divergence.empty()) break;
   }
   return findings;

@@ -33,6 +33,8 @@ struct PointFault {
   Victim victim = Victim::visitor;
   /// Which of a holder's visits of the point within one hold it waits for; zero stands for any.
   std::uint32_t position = 0;
+  /// It waits for a hold of this lock, whose name is without IDs. Empty if any lock will do.
+  std::string lock{};
 };
 
 /// What the rivals of a client at some point do in a run without faults.
@@ -41,6 +43,8 @@ struct Rivalry {
   Duration period{};             // in which a rival comes by
   bool is_about_reported_hold = false;
   Duration lease{};  // If the fault outlasts one, a rival must come after it has ended.
+  /// If there are any, a rival must want one of these locks, and `data` is theirs.
+  std::set<std::string> locks{};
 
   bool exists() const { return !data.empty() || is_about_reported_hold; }
 };
@@ -65,6 +69,8 @@ struct Attempt {
   /// A pass needs its precondition. That cannot be arranged at a point that does not recur.
   bool is_required = false;
   bool was_prolonged = false;  // to bring its precondition about
+  /// Although it is not required, it is prolonged once if no rival comes.
+  bool waits_for_rival = false;
 };
 
 struct Pacing {

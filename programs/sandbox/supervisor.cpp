@@ -5,7 +5,6 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -15,6 +14,7 @@
 
 #include "programs/arch/arch.hpp"
 #include "programs/sandbox/launch.hpp"
+#include "programs/sandbox/open_files.hpp"
 #include "programs/sandbox/seccomp_filter.hpp"
 
 // It is null unless ThreadSanitizer is linked, where it ignores the thread's reads too.
@@ -73,14 +73,6 @@ Result<std::string> find_program(const Program& program) {
   return fail(ErrorCode::invalid, name + " was not found in " + path);
 }
 
-/// Lockstep has a descriptor for each socket of a program, and for each file with unsynced changes.
-void raise_descriptor_limit() {
-  rlimit files{};
-  ::getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = files.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &files);
-}
-
 std::string working_directory_of(const Program& program) {
   if (!program.working_directory.empty()) return program.working_directory;
   char path[4096] = "/";
@@ -130,7 +122,7 @@ void wait_until_descriptors_are_closed(int channel, int pidfd) {
 Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared,
                                                      const Program& first) {
   if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
-  raise_descriptor_limit();
+  if (const Result<void> room = check_open_files(); !room) return fail(room.error());
   const bool is_container = first.container.has_value();
   std::vector<sock_filter> filter = make_seccomp_filter(is_container, false);
   std::vector<sock_filter> recording = make_seccomp_filter(is_container, true);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/abandoned_keys.hpp"
 #include "core/cancellation.hpp"
 #include "core/cut.hpp"
 #include "core/holders.hpp"
@@ -15,6 +16,7 @@
 #include "core/unread_event.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/locks/lock_keys.hpp"
+#include "programs/sandbox/open_files.hpp"
 #include "programs/workers/http_resource.hpp"
 #include "programs/workers/simulated_redis.hpp"
 #include "programs/workers/start_date.hpp"
@@ -76,6 +78,29 @@ void add_unread_requests(const EventLog& log, std::vector<std::string>& warnings
     if (parts.size() < most_unread_parts && parts.insert(part).second)
       warnings.push_back("Lockstep did not see " + part);
   }
+}
+
+/// Whether a client has lately asked for a lock after its last hold, which was before the faults
+/// ended. The holds of other locks must not end such a run, because this one may be stuck.
+bool has_unserved_attempt(const Waits& waits, const Record& record, WorldTime now) {
+  constexpr Duration longest_round_of_attempts = 10s;
+  std::map<std::string_view, WorldTime> free_since;
+  for (const Belief& hold : record.beliefs) {
+    WorldTime& since = free_since[hold.lock];
+    since = hold.from > record.healed_at ? never : std::max(since, hold.to);
+  }
+  const std::set<std::string> clients(record.processes.begin(), record.processes.end());
+  return std::ranges::any_of(waits.uses(), [&](const auto& use) {
+    const WorldTime since = std::max(free_since[use.first], now - longest_round_of_attempts);
+    return std::ranges::any_of(clients, [&](const std::string& client) {
+      const std::vector<const Event*> attempts = waits.attempts(client, use.first, since, now);
+      // A client that gets the key and reports no hold has found its job done.
+      return !attempts.empty() &&
+             std::ranges::none_of(attempts.back()->locks, [](const LockOperation& one) {
+               return one.kind == LockOperation::Kind::acquire && one.succeeded;
+             });
+    });
+  });
 }
 
 }  // namespace
@@ -351,11 +376,16 @@ bool WorkerCluster::has_unserved_waiter() const {
   const WorldTime healed = host_->record.healed_at;
   // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
   if (locks_.has_unserved_report(healed) && !unfinished_clients().empty()) return true;
+  const Record& record = host_->record;
+  if (waits_ && has_unserved_attempt(*waits_, record, now())) return true;
+  if (!record.beliefs.empty() && !abandoned_keys(record, events_.log(), now()).empty()) return true;
   const Duration lease = host_->scenario.lock_settings.duration("lease");
   return !suspected_waits(lock_keys(), now() - lease).empty();
 }
 
 void WorkerCluster::leave(Record& record) {
+  if (const Result<void> room = programs::check_open_files(); !room)
+    programs_.give_up(room.error().text);
   if (CancellationScope::is_cancelled() || !undecided().empty()) slow_run_.on_cut_short(now());
   resource_.settle(record);
   const locks::LockKeys keys = lock_keys();

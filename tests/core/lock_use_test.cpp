@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "core/abandoned_keys.hpp"
 #include "core/waits.hpp"
 
 namespace lockstep {
@@ -18,7 +19,9 @@ class UsedLock : public testing::Test {
   /// Every command but GET writes.
   Event& sends(std::size_t client, const std::string& command, const std::string& key,
                Duration at) {
-    const auto kind = command == "GET" ? DataAccess::Kind::read : DataAccess::Kind::overwrite;
+    const auto kind = command == "GET"   ? DataAccess::Kind::read
+                      : command == "DEL" ? DataAccess::Kind::remove
+                                         : DataAccess::Kind::overwrite;
     return log.events.emplace_back(Event{.protocol = Protocol::redis,
                                          .shape = command,
                                          .accesses = {{kind, key}},
@@ -36,6 +39,26 @@ class UsedLock : public testing::Test {
                               .from = WorldTime(from),
                               .to = WorldTime(to),
                               .end = BeliefEnd::released});
+  }
+
+  /// Returns the request that takes the key. The client deletes the key after its hold.
+  Event takes_turn(const std::string& command, const std::string& key, const std::string& lock,
+                   Duration at) {
+    Event request = sends(0, command, key, at);
+    holds(0, lock, at + 10ms, at + 500ms);
+    sends(0, "DEL", key, at + 501ms);
+    return request;
+  }
+
+  void does_usual_jobs(int count) {
+    for (int job = 1; job <= count; ++job)
+      takes_turn("SET", "job:" + std::to_string(job), "job-" + std::to_string(job), job * 1s);
+  }
+
+  Event& acquires(std::size_t client, const std::string& key, Duration at, bool succeeds) {
+    Event& request = sends(client, "SETNX", key, at);
+    request.locks = {{.lock = key, .succeeded = succeeds}};
+    return request;
   }
 
   std::string lock_of(const Event& request) const {
@@ -105,6 +128,83 @@ TEST_F(UsedLock, AClientThatTriesEachJobInTurnAttemptsEach) {
   holds(1, "job-2", 5s, 9s);
   EXPECT_EQ(lock_of(first), "job-1");
   EXPECT_EQ(lock_of(second), "job-2");
+}
+
+TEST_F(UsedLock, ARareWayToTakeAJobIsAnAttemptIfTheClientUndoesItAfterTheHold) {
+  does_usual_jobs(3);
+  const Event rare = takes_turn("SETNX", "old-importer", "job-4", 4s);
+  EXPECT_EQ(lock_of(rare), "job-4");
+}
+
+TEST_F(UsedLock, ARareAcquisitionThatNamesItsJobIsAnAttemptAlthoughItsHolderCrashed) {
+  does_usual_jobs(100);
+  const Event leader = acquires(0, "leader", 101s, true);
+  const Event rare = acquires(0, "legacy:777", 102s, true);
+  holds(0, "job-777", 103s, 104s);
+  record.beliefs.back().end = BeliefEnd::crashed;
+  EXPECT_EQ(lock_of(rare), "job-777");
+  EXPECT_EQ(lock_of(leader), "none");
+}
+
+TEST_F(UsedLock, ARefusalOfARareJobBeforeTheHoldOfAnotherIsAnAttemptAtTheRareOne) {
+  does_usual_jobs(4);
+  acquires(0, "job:5", 5s, true);
+  holds(0, "job-5", 5100ms, 9s);
+  const Event refused = acquires(1, "job:5", 6s, false);
+  sends(1, "SET", "job:6", 7s);
+  holds(1, "job-6", 7100ms, 9s);
+  EXPECT_EQ(lock_of(refused), "job-5");
+}
+
+TEST_F(UsedLock, TheReleaseOfOneLockIsNoAttemptAtTheNext) {
+  takes_turn("SET", "mail", "mail", 1s);
+  const Event release = log.events.back();
+  const Event acquisition = takes_turn("SET", "report", "report", 2s);
+  EXPECT_EQ(lock_of(release), "none");
+  EXPECT_EQ(lock_of(acquisition), "report");
+}
+
+TEST_F(UsedLock, AKeyThatOnlyFewHoldsTakeBelongsToTheLock) {
+  for (const Duration at : {1s, 2s, 3s}) takes_turn("SET", "usual", "job", at);
+  const Event rare = takes_turn("SETNX", "fallback", "job", 4s);
+  EXPECT_THAT(learn_lock_uses(record, log).at("job").data,
+              testing::ElementsAre("fallback", "usual"));
+  EXPECT_EQ(lock_of(rare), "job");
+}
+
+/// app-1 takes a key and crashes. app-2 is then refused.
+class AbandonedKey : public UsedLock {
+ protected:
+  AbandonedKey() {
+    acquires(0, "job:9", 1s, true);
+    record.faults = {{0, "crash", {"app-1"}, "", WorldTime(5s), WorldTime(6s)}};
+    acquires(1, "job:9", 50s, false);
+  }
+  bool is_found(Duration at = 60s) const {
+    return !abandoned_keys(record, log, WorldTime(at)).empty();
+  }
+};
+
+TEST_F(AbandonedKey, CountsOnlyWhileAClientWantsIt) {
+  EXPECT_TRUE(is_found());
+  EXPECT_FALSE(is_found(100s));
+}
+
+TEST_F(AbandonedKey, HasNoExpiry) {
+  log.events.front().locks.front().lease = 1h;
+  EXPECT_FALSE(is_found());
+}
+
+TEST_F(AbandonedKey, EndsWithAnyChange) {
+  sends(1, "GETSET", "job:9", 51s).accesses.front().has_effect = true;
+  EXPECT_FALSE(is_found());
+}
+
+TEST_F(AbandonedKey, IsNotTheMarkerOfAFinishedJob) {
+  holds(0, "job-9", 1100ms, 2s);
+  EXPECT_FALSE(is_found());
+  record.beliefs.back().to = WorldTime(5s);
+  EXPECT_TRUE(is_found());
 }
 
 TEST_F(UsedLock, AClientWaitsToBeWokenOnlyWhileItsRequestOrSubscriptionLasts) {

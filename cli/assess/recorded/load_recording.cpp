@@ -113,9 +113,13 @@ class RecordingPreparation {
     const LoadEvidence& tests = outcome.record.events->loads.at(load);
     const RecordedRequests requests =
         deployment::parse_recorded(tests.recorded).value_or(deployment::RecordedLoads()).requests;
-    const bool has_ended = tests.first_reply.starts_with("exited") || outcome.gave_up.empty();
-    const std::string ending =
-        has_ended ? tests.first_reply : "could not be simulated: " + outcome.gave_up;
+    const bool has_ended =
+        tests.first_reply.starts_with("exited") || tests.first_reply.starts_with("was killed");
+    const bool was_simulated =
+        outcome.gave_up.empty() || outcome.gave_up_because == GiveUpReason::nothing_to_check;
+    const std::string ending = has_ended       ? tests.first_reply
+                               : was_simulated ? "did not exit (is the runner in watch mode?)"
+                                               : "could not be simulated: " + outcome.gave_up;
     const std::size_t first = deployment_.loads.size() + 1 + all_.size() -
                               deployment::recorded_requests_of(deployment_).size();
     std::ranges::move(deployment::renumbered(requests, first), std::back_inserter(all_));

@@ -11,6 +11,7 @@
 #include "core/program_settings.hpp"
 #include "core/violation.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/fault_director.hpp"
 #include "harness/injection/aim.hpp"
@@ -179,7 +180,11 @@ class Director final : public FaultDirector, private DirectorState {
   bool is_at_its_place(const PointFault& one, const std::string& point, const std::string& client,
                        const Record& record, WorldTime now) {
     if (is_waiter(one.victim)) return !order_.waiter_in(one.victim, record, now).empty();
-    return one.fault.when.step == point &&
+    // A client is at a point when it reports a hold.
+    const bool has_its_lock =
+        one.lock.empty() ||
+        (!record.beliefs.empty() && lock_family_of(record.beliefs.back().lock) == one.lock);
+    return one.fault.when.step == point && has_its_lock &&
            (one.position == 0 || positions_[client][point] == one.position);
   }
 

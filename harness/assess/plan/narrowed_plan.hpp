@@ -40,6 +40,10 @@ class NarrowedPlan final : public Plan {
   std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run,
                                bool is_conclusive) const override;
   void learn(const Trial& probe, const Outcome& outcome) override { whole_->learn(probe, outcome); }
+  std::vector<Trial> trials_for_locks(
+      const std::map<std::string, LockEvidence>& locks) const override {
+    return selected(whole_->trials_for_locks(locks));
+  }
   bool has_search_left() const override { return whole_->has_search_left(); }
   bool is_complete() const override { return whole_->is_complete(); }
   bool has_used(Duration budget) const override { return whole_->has_used(budget); }

@@ -1,11 +1,13 @@
 #pragma once
 // The order in which `lockstep test` tries things: no faults, then single faults, then pairs.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "harness/assess/plan/fault_selection.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 #include "harness/assess/trial.hpp"
 #include "harness/draw.hpp"
 
@@ -30,6 +32,11 @@ class Plan {
   /// can be split among threads and machines. Several threads may call this at once.
   virtual std::vector<Trial> follow_up(const Trial&, const TrialRun&,
                                        bool /*is_conclusive*/) const {
+    return {};
+  }
+
+  /// The faults of a reported hold, for each of these locks. Each must have a sighting.
+  virtual std::vector<Trial> trials_for_locks(const std::map<std::string, LockEvidence>&) const {
     return {};
   }
 

@@ -13,9 +13,9 @@ namespace lockstep::assess {
 constexpr Duration longest_tested_lease = 10min;
 
 struct PointRule {
-  /// A point that does not recur needs a run for each fault, so only the main faults go there. The
-  /// others do if the program has no recurring point for them. Hardly any application survives a
-  /// fault `on_request`, or it is slow to test, so only --faults adds it. Runs of a cluster are
+  /// A point that does not recur needs a run for each fault, so only the main faults go to each.
+  /// The others do if the program has no recurring point for them. Hardly any application survives
+  /// a fault `on_request`, or it is slow to test, so only --faults adds it. Runs of a cluster are
   /// slow, and its recipes have the faults of its servers.
   enum class Rank : std::uint8_t {
     main,
@@ -33,8 +33,8 @@ struct PointRule {
   bool reveals_points = false;  // It makes the program handle an error or take over a lock.
   /// Whether the fault is also tried as the last event of a run; null if never.
   bool (*is_tried_last)(const Point& point) = nullptr;
-  std::size_t most_points =
-      SIZE_MAX;  // A long fault costs much, and differs little between points.
+  /// A long fault costs much, and differs little between the points of one lock.
+  std::size_t most_points = SIZE_MAX;
 };
 
 /// The most productive come first. The first two are the pause and the crash.

@@ -14,7 +14,6 @@ using Placement = Attempt::Placement;
 
 /// More would save little time, and a run that fails would take longer to shrink.
 constexpr std::size_t attempts_per_run = 16;
-constexpr std::size_t most_new_points_per_run = 4;
 constexpr Duration longest_wait_for_lease = 65s;
 
 Attempt attempt_at(const Point& point, PointFault fault, Condition condition,
@@ -85,6 +84,10 @@ Pacing pacing_of(const Observation& seen, const Profile& profile, const PointRul
           renews ? 2 * std::min(lease, longest_tested_lease) : 0s};
 }
 
+bool needs_rival(const PointRule& rule) {
+  return fault_type(rule.condition.id).precondition != Precondition::call_met_it;
+}
+
 struct Attempts {
   std::vector<Attempt> anywhere;
   std::vector<Attempt> exact;
@@ -106,11 +109,40 @@ void add_exact(const Point& point, const std::vector<PointFault>& faults, const 
     exact.back().is_required = point.kind == PointVisit::Kind::hold && &fault == &faults.front() &&
                                (rule.condition.covers(conditions::long_pause) ||
                                 rule.condition.id == FaultId::client_crash);
+    exact.back().waits_for_rival =
+        &fault == &faults.front() && point.is_in_hold && needs_rival(rule);
     if (!tries_last || &fault != &faults.front()) continue;
     exact.push_back(exact.back());
     exact.back().main.fault.when.occurrence = point.visits;
   }
 }
+
+/// A rare branch has its own handling of a fault, which no recurring point tests.
+bool is_on_rare_branch(const Point& point, const Observation& seen, const Profile& profile) {
+  constexpr Duration time_of_start = 1500ms;
+  const bool is_usual_request = std::ranges::any_of(seen.points, [&](const Point& other) {
+    return other.recurs && other.request == point.request;
+  });
+  return !is_usual_request &&
+         (point.is_in_hold || point.first > profile.all_started + time_of_start);
+}
+
+/// Applies PointRule::most_points, but never to the first point of a lock.
+class PointLimit {
+ public:
+  explicit PointLimit(std::size_t most) : left_(most) {}
+
+  bool admits(const Point& point) {
+    if (left_ == 0 && std::ranges::includes(locks_, point.locks)) return false;
+    left_ -= std::min<std::size_t>(left_, 1);
+    locks_.insert(point.locks.begin(), point.locks.end());
+    return true;
+  }
+
+ private:
+  std::size_t left_;
+  std::set<std::string> locks_;
+};
 
 Attempts attempts_for(const PointRule& rule, const Observation& seen, const Profile& profile,
                       bool has_recurring_points) {
@@ -118,7 +150,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
   const bool only_answers = std::ranges::all_of(
       seen.points, [](const Point& point) { return point.kind == PointVisit::Kind::answer; });
   Attempts attempts;
-  std::size_t used_points = 0;
+  PointLimit limit(rule.most_points);
   for (const Point& point : seen.points) {
     if (point.is_tested_elsewhere) continue;
     // The state after an answer is that after the request before it.
@@ -129,11 +161,12 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
         std::erase_if(faults, [&](const PointFault& one) { return takes_too_long(one, profile); });
     if (faults.empty()) continue;
     const bool is_due = point.recurs || rule.rank == PointRule::Rank::main ||
-                        !has_recurring_points || point.kind == PointVisit::Kind::hold;
+                        !has_recurring_points || point.kind == PointVisit::Kind::hold ||
+                        (rule.reveals_points && is_on_rare_branch(point, seen, profile));
     // Nobody completes a crashed client's broadcast, so each position leaves another lasting state.
     const bool is_covered =
         point.is_mirrored && !(point.recurs && rule.condition.id == FaultId::client_crash);
-    if (!is_due || is_covered || ++used_points > rule.most_points) {
+    if (!is_due || is_covered || !limit.admits(point)) {
       attempts.skipped += faults.size();
       continue;
     }
@@ -144,9 +177,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
     for (const PointFault& fault : faults) {
       attempts.anywhere.push_back(attempt_at(point, fault, rule.condition, profile));
       // The others are variants of the first. Some statements cannot be made to fail.
-      attempts.anywhere.back().is_required =
-          &fault == &faults.front() &&
-          fault_type(rule.condition.id).precondition != Precondition::call_met_it;
+      attempts.anywhere.back().is_required = &fault == &faults.front() && needs_rival(rule);
       // The first visit finds empty caches and no rival. What else it finds makes other points.
       attempts.anywhere.back().not_before =
           std::clamp(profile.all_started, point.second, point.last);
@@ -206,6 +237,34 @@ bool is_planned(const PointRule& rule, bool is_cluster, const FaultSelection& se
     case PointRule::Rank::on_request: return !is_cluster && is_requested;
     default: return true;
   }
+}
+
+std::vector<Attempt> attempts_at_lock(const std::string& name, const LockEvidence& lock,
+                                      const PointRule& rule, const Profile& profile) {
+  const LockSighting& sighting = *lock.sighting;
+  const Point point{.name = sighting.point,
+                    .kind = PointVisit::Kind::hold,
+                    .follows_effect = true,
+                    .is_in_hold = true,
+                    .rivalry = {.data = lock.rival_data,
+                                .period = lock.period,
+                                .is_about_reported_hold = true,
+                                .locks = lock.rival_locks}};
+  std::vector<Attempt> attempts;
+  for (PointFault& fault : rule.faults_at(point, profile, sighting.scenario)) {
+    if (takes_too_long(fault, profile)) continue;
+    fault.lock = name;
+    Attempt attempt = attempt_at(point, fault, rule.condition, profile);
+    if (node_names(sighting.scenario).clients.size() < 2) attempt.rivalry = {};
+    attempt.not_before = sighting.at;
+    // A rival may be waiting even if it has never got the lock.
+    attempt.waits_for_rival = attempts.empty() && needs_rival(rule);
+    // The jobs may run out, and a lock that is taken once may never be wanted again.
+    attempt.is_required = attempt.waits_for_rival && lock.is_shared && lock.period > 0s &&
+                          name.find('?') == std::string::npos;
+    attempts.push_back(std::move(attempt));
+  }
+  return attempts;
 }
 
 Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
@@ -302,6 +361,35 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
   return lists;
 }
 
+std::vector<Trial> lock_trials(const std::map<std::string, LockEvidence>& locks,
+                               const Observation& seen, const Profile& profile,
+                               const FaultSelection& selection) {
+  std::vector<Trial> trials;
+  for (PointRule rule : point_rules()) {
+    if (!is_planned(rule, false, selection)) continue;
+    Trial empty = trial_without_attempts(seen, profile, rule);
+    empty.seeks_new_points = false;
+    rule.condition = empty.conditions.front();
+    for (const auto& [name, lock] : locks) {
+      Trial own = empty;
+      own.scenario = lock.sighting->scenario;
+      own.scenario.duration = empty.scenario.duration;
+      own.pacing.patience = std::max(own.pacing.patience, 2 * lock.period);
+      for (Attempt& attempt : attempts_at_lock(name, lock, rule, profile)) {
+        // A hold that does not recur can get only one fault in a run.
+        const bool fits = !trials.empty() && lock.period > 0s &&
+                          trials.back().conditions.front().covers(rule.condition) &&
+                          trials.back().scenario == own.scenario &&
+                          trials.back().attempts.size() < attempts_per_run;
+        Trial& trial = fits ? trials.back() : trials.emplace_back(own);
+        trial.pacing.patience = std::max(trial.pacing.patience, own.pacing.patience);
+        trial.attempts.push_back(std::move(attempt));
+      }
+    }
+  }
+  return trials;
+}
+
 std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive) {
   std::vector<Trial> retries;
   if (trial.is_optional) return retries;
@@ -327,7 +415,9 @@ std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_c
   for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
     Attempt attempt = trial.attempts[i];
     if (run.was_made[i]) {
-      if (run.could_fail[i] || !attempt.is_required) continue;
+      const bool deserves_retry =
+          attempt.is_required || (attempt.waits_for_rival && !attempt.was_prolonged);
+      if (run.could_fail[i] || !deserves_retry) continue;
       // Earlier attempts may have used up the rivals' work.
       if (attempt.was_prolonged && run.attempts_of_faults.front() == i) continue;
       if (!attempt.was_prolonged) prolong(attempt, pacing);
@@ -357,7 +447,6 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
   const std::vector<Fault>& faults = run.outcome.scenario.faults;
   std::vector<Attempt> attempts;
   std::set<std::string> requests;
-  std::uint64_t skipped = 0;
   for (const Point& point : points_of(record)) {
     const FaultSpan* const cause = latest_fault_before(point.first, record);
     if (usual.contains(point.name) || !point.changes || point.is_mirrored || cause == nullptr)
@@ -371,10 +460,6 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
       if (&rule - point_rules().data() >= 2 && !fails_renewal) continue;
       const std::vector<PointFault> choices = rule.faults_at(point, profile, trial.scenario);
       if (choices.empty()) continue;
-      if (requests.size() > most_new_points_per_run) {
-        ++skipped;
-        continue;
-      }
       // The pause that ends at a grant is the last of its rule.
       Attempt& attempt = attempts.emplace_back(
           attempt_at(point, profile.has_holds && !fails_renewal ? choices.back() : choices.front(),
@@ -388,9 +473,7 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
       attempt.main.fault.when.at = point.first;
     }
   }
-  std::vector<Trial> trials = packed_by_way(std::move(attempts), trial);
-  if (!trials.empty()) trials.front().skipped_attempts = skipped;
-  return trials;
+  return packed_by_way(std::move(attempts), trial);
 }
 
 }  // namespace lockstep::assess

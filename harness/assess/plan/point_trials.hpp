@@ -2,12 +2,14 @@
 // Packs the attempts at a program's points into as few runs as possible. A run has one kind of
 // fault, so that a known risk cannot hide a bug, and no crash repairs what an error has broken.
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "harness/assess/plan/fault_selection.hpp"
 #include "harness/assess/plan/point_rules.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 
 namespace lockstep::assess {
 
@@ -27,6 +29,12 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
                                              bool has_recurring_points,
                                              const FaultSelection& selection,
                                              std::uint64_t& skipped);
+
+/// All locks of a program share the point of a reported hold, so a fault there tests only one of
+/// them. These trials have its faults for each of the locks, which must have sightings.
+std::vector<Trial> lock_trials(const std::map<std::string, LockEvidence>& locks,
+                               const Observation& seen, const Profile& profile,
+                               const FaultSelection& selection);
 
 /// Trials for the attempts that a run did not make, that could not have failed, or whose result it
 /// could not check.

@@ -13,6 +13,7 @@
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {
@@ -73,6 +74,7 @@ struct Hold {
   std::string client;
   WorldTime from;
   WorldTime to;
+  std::string lock;
 };
 
 /// A transaction's locks end with what they protect, so they count only if a hold is reported.
@@ -81,12 +83,13 @@ std::vector<Hold> holds_of(const Record& record) {
   for (const Belief& belief : record.beliefs) {
     if (!reports_holds(record)) break;
     holds.push_back({record.processes.at(static_cast<std::size_t>(belief.process)), belief.from,
-                     std::min(belief.to, record.ended_at)});
+                     std::min(belief.to, record.ended_at), lock_family_of(belief.lock)});
   }
   for (const ObservedGrant* grant : guarding_grants(record)) {
     if (grant->scope == Scope::transaction) continue;
     const WorldTime end = grant->hold.release ? grant->to : std::min(grant->to, grant->from + 1s);
-    holds.push_back({record.events->events[grant->hold.acquire].client, grant->from, end});
+    holds.push_back({record.events->events[grant->hold.acquire].client, grant->from, end,
+                     lock_family_of(grant->lock)});
   }
   return holds;
 }
@@ -270,10 +273,11 @@ std::vector<Point> points_of(const Record& record) {
         std::exchange(has_reported[visit.client], visit.kind == PointVisit::Kind::hold);
     point.follows_effect |= visit.event ? successors[*visit.event] && !follows_report
                                         : visit.kind != PointVisit::Kind::request;
-    point.is_in_hold =
-        point.is_in_hold || std::ranges::any_of(holds, [&](const Hold& hold) {
-          return hold.from <= visit.at && visit.at <= hold.to && hold.client == visit.client;
-        });
+    for (const Hold& hold : holds) {
+      if (hold.from <= visit.at && visit.at <= hold.to && hold.client == visit.client)
+        point.locks.insert(hold.lock);
+    }
+    point.is_in_hold = !point.locks.empty();
     if (!visit.event) continue;
     describe_request(point, log.events[*visit.event]);
     point.takes_effect |= effects[*visit.event];

@@ -2,6 +2,7 @@
 // What a run shows about a program: the points of its conversation, and its type of lock.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,7 @@ struct Point {
   /// Only for the point after the largest minority of a broadcast: the point of its last request.
   std::string end_of_broadcast{};
   std::uint32_t visits_per_hold = 0;  // that several reported holds have reached
+  std::set<std::string> locks{};      // that its client held, without their IDs
 };
 
 /// In the order of their first visits.

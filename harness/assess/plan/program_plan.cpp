@@ -106,9 +106,9 @@ class ProgramPlan final : public Plan {
   std::vector<Trial> next_round() override {
     if (guided_ && (has_search_left() || is_cluster_)) return guided_round();
     if (stage_ >= Stage::faults || (stage_ == Stage::observation && !observed_)) {
-      const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster
-                                              : has_spun_ ? 2
-                                                          : 1);
+      const int most_starts = is_cluster_ ? most_starts_of_cluster : has_spun_ ? 2 : 1;
+      // A seed without a usable run must not end the runs that the user has asked for.
+      const bool may_start_again = is_complete_ || starts_ < most_starts;
       if (stage_ == Stage::observation && !may_start_again) return {};
       stage_ = Stage::observation;
       return observations();
@@ -176,6 +176,22 @@ class ProgramPlan final : public Plan {
         trials_at_new_points(trial, run, recurring_.empty() ? known_ : recurring_, profile_),
         std::back_inserter(trials));
     return trials;
+  }
+
+  std::vector<Trial> trials_for_locks(
+      const std::map<std::string, LockEvidence>& locks) const override {
+    if (locks.empty() || is_cluster_ || !observed_) return {};
+    // Earlier observations may lack the clients and rivals that the plan has added since then.
+    const SeenLocks observed = locks_in(*observed_);
+    std::map<std::string, LockEvidence> reachable = locks;
+    for (auto& [name, lock] : reachable) {
+      const auto own = observed.by_family.find(name);
+      const bool is_observed = own != observed.by_family.end() && own->second.sighting;
+      LockSighting sighting = *(is_observed ? own->second : lock).sighting;
+      if (sighting.scenario.faults.empty()) add_learned_settings(sighting.scenario);
+      lock.sighting = std::make_shared<LockSighting>(std::move(sighting));
+    }
+    return lock_trials(reachable, observations_.front(), profile_, selection_);
   }
 
   std::vector<Condition> conditions_of(const Scenario& scenario) const override {

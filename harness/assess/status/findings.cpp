@@ -95,12 +95,13 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
     if (run.could_fail[i]) {
       result.points.push_back(point);
       result.tested.push_back(attempt.condition);
-    } else if (!attempt.is_required) {
+    } else if (!attempt.is_required && (!attempt.waits_for_rival || attempt.was_prolonged)) {
       result.waived_points.push_back(point);
       result.waived.push_back(attempt.condition);
     } else if (attempt.was_prolonged) {
-      result.unmet =
-          std::string(attempt.condition.summary) + " where " + point.substr(point_prefix.size());
+      result.unmet = std::string(attempt.condition.summary) + " where " +
+                     point.substr(point_prefix.size()) +
+                     (attempt.main.lock.empty() ? "" : " of " + attempt.main.lock);
     }
   }
   for (std::size_t i = 0; i < trial.episode_faults.size(); ++i) {
@@ -144,6 +145,23 @@ std::uint64_t complexity_of(const Trial& trial) {
   return is_mixed ? one_fault + 1 + rank : rank;
 }
 
+SeenLocks locks_of_run(const Outcome& outcome, const std::optional<Symptom>& symptom) {
+  SeenLocks seen = locks_in(outcome, symptom.has_value());
+  const bool is_bug = symptom && symptom->kind == FindingKind::bug;
+  const Verdict* const verdict = is_bug ? violation_of(outcome, symptom->property) : nullptr;
+  if (verdict == nullptr) return seen;
+  const Record& record = outcome.record;
+  const auto blame = [&](const std::string& name) {
+    const auto lock = seen.by_family.find(lock_family_of(name));
+    if (lock != seen.by_family.end()) lock->second.had_bug = true;
+  };
+  if (verdict->breach.first) blame(record.beliefs.at(*verdict->breach.first).lock);
+  for (const Evidence& evidence : verdict->witness) {
+    if (evidence.source.of == Source::Of::op) blame(record.history.at(evidence.source.index).key);
+  }
+  return seen;
+}
+
 bool is_better_example(const Trial& trial, const Symptom& symptom, const Finding& known) {
   // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
   if (symptom.kind == known.symptom.kind &&
@@ -181,6 +199,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   result.is_contended |= outcome.stats.holds == 0 && !outcome.record.cluster.groups.empty() &&
                          !cluster_facts_of(outcome.scenario).has_separate_clients();
   const bool has_failed = result.symptom && result.symptom->kind != FindingKind::note;
+  if (type.is_program && !trial.saved) result.locks = locks_of_run(outcome, result.symptom);
   if (!has_failed) result.obstacle = obstacle_of(outcome, type);
   if (!has_failed && type.is_program && !trial.is_silent) result.stall = stall_in(outcome);
   result.is_conclusive = has_failed || (result.obstacle.empty() && tested_safety(outcome.verdicts));
@@ -212,6 +231,7 @@ void Findings::plan(const Trial& trial) {
 
 void Findings::add(const Trial& trial, const TrialResult& result) {
   ++runs;
+  unchecked_runs += result.obstacle.empty() ? 0U : 1U;
   events += result.events;
   saw_contention = saw_contention || result.is_contended;
   reached_limit |= result.is_contended && result.reached_limit;
@@ -221,6 +241,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   keep_first(unmet, result.unmet);
   keep_first(stall, result.stall);
   evidence.add(result.evidence);
+  locks.add(result.locks);
   if (trial.is_silent) return;
   blocked = std::max(blocked, result.blocked);
   if (!result.program_error.empty())

@@ -11,6 +11,7 @@
 #include "core/finding.hpp"
 #include "harness/assess/status/classify.hpp"
 #include "harness/assess/status/data_evidence.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 
 namespace lockstep::assess {
 
@@ -48,6 +49,7 @@ struct TrialResult {
   std::string stall{};  // see harness/assess/status/stalls.hpp
   std::optional<Cause> cause{};
   std::uint64_t complexity = 0;  // of a model's trial with a bug; the simplest has zero
+  SeenLocks locks{};
 };
 
 /// The result has no `run`.
@@ -65,6 +67,8 @@ struct Finding {
 struct Findings {
   std::vector<Finding> list;  // one for each identifier, in the order of discovery
   std::uint64_t runs = 0;
+  std::uint64_t unchecked_runs = 0;   // of `runs`
+  std::uint64_t finished_trials = 0;  // of all shards, in the rounds that this one has finished
   std::uint64_t events = 0;
   std::vector<Condition> planned;
   std::vector<Condition> tested;  // the conditions of conclusive runs
@@ -77,7 +81,7 @@ struct Findings {
   /// The run of each entry of `failures`; null for a model.
   std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
   KnownCauses causes;
-  bool saw_contention = false;
+  bool saw_contention = false;  // for any lock or data
   bool reached_limit = false;
   bool saw_timely_loss_notice = false;
   std::optional<Duration> blocked;  // the longest
@@ -87,6 +91,7 @@ struct Findings {
   std::uint64_t missing_runs = 0;
   std::uint64_t skipped_attempts = 0;  // by a limit, or because no rival could be arranged
   TestEvidence evidence;
+  SeenLocks locks;                           // of real programs
   std::shared_ptr<const Outcome> first_run;  // of real programs, which has no fault
   // The first of each.
   std::string obstacle;

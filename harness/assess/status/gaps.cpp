@@ -19,23 +19,8 @@ std::vector<Condition> untested_conditions(const Findings& findings) {
   return untested;
 }
 
-Missing failed_load(const TestEvidence& evidence) {
-  const auto load = std::ranges::find_if(evidence.loads, [](const LoadEvidence& one) {
-    return !one.has_succeeded && one.kind == LoadEvidence::Kind::written;
-  });
-  if (load == evidence.loads.end()) return std::nullopt;
-  return Gap{GapKind::failed_load, fmt::format("the load {} never succeeded", load->name),
-             load->first_reply.empty()
-                 ? "It finished no request. Shorten its `interval`, or raise `duration`."
-                 : fmt::format("Its first request got \"{}\". If that reply is expected, as it may "
-                               "be after another load's request, list its status in `accept`. "
-                               "Otherwise correct the request.",
-                               load->first_reply)};
-}
-
 /// What the whole test needs, whichever faults it tries.
 Missing missing_precondition(const TestEvidence& evidence) {
-  if (Missing load = failed_load(evidence)) return load;
   if (!evidence.unreadable_lock_command.empty()) {
     return Gap{GapKind::unknown_lock_command,
                fmt::format("Lockstep does not know what {} does to a lock",
@@ -75,14 +60,18 @@ class EvidenceRules {
 
   Missing first() const {
     using Rules = EvidenceRules;
-    static constexpr Rule of_saved_runs[] = {&Rules::divergence, &Rules::unchecked_saved_run,
-                                             &Rules::precondition};
-    static constexpr Rule of_plan[] = {
-        &Rules::divergence,   &Rules::no_result,   &Rules::early_end,
-        &Rules::precondition, &Rules::competition, &Rules::requested_fault,
-        &Rules::no_points,    &Rules::stall,       &Rules::missing_trial};
-    return scope_.has_only_saved_runs && !findings_.was_stopped ? first_of(of_saved_runs)
-                                                                : first_of(of_plan);
+    static constexpr Rule of_saved_runs[] = {&Rules::divergence, &Rules::unchecked_saved_run};
+    static constexpr Rule of_search[] = {&Rules::divergence, &Rules::no_result, &Rules::early_end};
+    static constexpr Rule of_trials[] = {&Rules::requested_fault, &Rules::no_points, &Rules::stall,
+                                         &Rules::missing_trial};
+    const bool has_no_plan = scope_.has_only_saved_runs && !findings_.was_stopped;
+    if (Missing gap = has_no_plan ? first_of(of_saved_runs) : first_of(of_search)) return gap;
+    // The ledger names a failed load or a lock without rivals. The later gaps follow from those.
+    if (has_failed_load(findings_.evidence)) return std::nullopt;
+    if (Missing gap = missing_precondition(findings_.evidence); gap || has_no_plan) return gap;
+    if (Missing gap = competition()) return gap;
+    const bool lacks_rivals = !findings_.saw_contention || !findings_.reached_limit;
+    return lacks_rivals && has_lock() ? std::nullopt : first_of(of_trials);
   }
 
  private:
@@ -129,32 +118,22 @@ class EvidenceRules {
   Missing early_end() const {
     if (!findings_.was_stopped || (is_complete_ && !scope_.has_only_saved_runs))
       return std::nullopt;
-    if (scope_.was_interrupted) {
-      return Gap{GapKind::interrupted, "the test was interrupted before all faults were tested",
-                 "Let it finish."};
-    }
-    return Gap{GapKind::out_of_time,
-               findings_.runs == 0 ? "the time budget ended during the first run"
-                                   : "the time budget ended before all faults were tested",
-               scope_.more_time};
+    return gap_of_early_end(findings_, scope_);
   }
 
-  Missing precondition() const { return missing_precondition(findings_.evidence); }
-
+  /// The ledger says which lock lacks a rival, if the test has seen one.
   Missing competition() const {
-    if (!findings_.saw_contention && findings_.evidence.has_invariants) {
+    if (findings_.saw_contention) return std::nullopt;
+    if (findings_.evidence.has_invariants) {
       return Gap{GapKind::no_competition, "no two requests or jobs competed for the data",
                  "Give a load a `concurrency` of at least 2, or run several replicas."};
     }
-    if (!findings_.saw_contention) {
-      return Gap{GapKind::no_shared_lock, "no two clients used the same lock",
-                 "Use at least two clients, and give all of them the same lock name."};
-    }
-    if (findings_.reached_limit) return std::nullopt;
-    return Gap{GapKind::limit_not_reached, "the lock never had to keep a client out",
-               "Check the declared permits. A semaphore needs more busy clients than permits "
-               "(--clients), and a read-write lock needs a writer."};
+    if (has_lock()) return std::nullopt;
+    return Gap{GapKind::no_shared_lock, "no two clients used the same lock",
+               "Use at least two clients, and give all of them the same lock name."};
   }
+
+  bool has_lock() const { return !scope_.is_program || !findings_.locks.by_family.empty(); }
 
   Missing requested_fault() const {
     if (!is_complete_ || scope_.selection.is_all || scope_.is_shard) return std::nullopt;
@@ -253,6 +232,30 @@ std::vector<std::string> untested_faults(const Plan& plan, const Findings& findi
 
 }  // namespace
 
+bool needs_faults(const SearchScope& scope) {
+  // Nothing can show the effect of a fault, so a test that asks for one has no result.
+  return !scope.relies_on_comparison || std::ranges::any_of(scope.selection.risks, [](FaultId id) {
+    return id != FaultId::contention;
+  });
+}
+
+bool has_failed_load(const TestEvidence& evidence) {
+  return std::ranges::any_of(evidence.loads, [](const LoadEvidence& one) {
+    return !one.has_succeeded && one.kind == LoadEvidence::Kind::written;
+  });
+}
+
+Gap gap_of_early_end(const Findings& findings, const SearchScope& scope) {
+  if (scope.was_interrupted) {
+    return {GapKind::interrupted, "the test was interrupted before all faults were tested",
+            "Let it finish."};
+  }
+  return {GapKind::out_of_time,
+          findings.runs == 0 ? "the time budget ended during the first run"
+                             : "the time budget ended before all faults were tested",
+          scope.more_time};
+}
+
 std::optional<Gap> missing_evidence(const Findings& findings, const SearchScope& scope) {
   if (const std::optional<InvariantResult>& check = scope.doubtful_check) {
     return Gap{GapKind::doubtful_invariant,
@@ -262,15 +265,9 @@ std::optional<Gap> missing_evidence(const Findings& findings, const SearchScope&
                            check->values)};
   }
   if (findings.has_bug()) return std::nullopt;
-  if (!scope.relies_on_comparison) return EvidenceRules(findings, scope).first();
-  if (Missing load = failed_load(findings.evidence)) {
-    load->effect = GapEffect::forbids_pass;  // A difference in the other loads is still a risk.
-    return load;
-  }
-  // Nothing can show the effect of a fault, so a test that asks for one has no result.
-  const bool asks_for_faults = std::ranges::any_of(
-      scope.selection.risks, [](FaultId id) { return id != FaultId::contention; });
-  return asks_for_faults ? EvidenceRules(findings, scope).first() : std::nullopt;
+  // The ledger names a failed load, which matters more than the lack of a check for the faults.
+  if (scope.relies_on_comparison && has_failed_load(findings.evidence)) return std::nullopt;
+  return needs_faults(scope) ? EvidenceRules(findings, scope).first() : std::nullopt;
 }
 
 std::vector<Gap> untested_parts(const Plan& plan, const Findings& findings,
@@ -291,7 +288,8 @@ std::vector<Gap> untested_parts(const Plan& plan, const Findings& findings,
 }
 
 bool could_show_fix(const Findings& findings, const SearchScope& scope) {
-  return !scope.doubtful_check && !missing_precondition(findings.evidence);
+  return !scope.doubtful_check && !has_failed_load(findings.evidence) &&
+         !missing_precondition(findings.evidence);
 }
 
 }  // namespace lockstep::assess

@@ -36,9 +36,19 @@ struct SearchScope {
   bool relies_on_comparison = false;
   std::vector<std::string> omissions{};  // of the target's configuration, as noun phrases
   TargetParts parts{};
+  std::string lock{};  // the name of the built-in lock or plugin
+  std::uint64_t requested_runs = 0;
+  std::uint64_t experiments = 0;  // of the search for races, which count as runs
 };
 
-/// The first reason why the search allows no pass. Later reasons would mostly follow from it.
+/// False if the comparison with serial orders is the whole test.
+bool needs_faults(const SearchScope& scope);
+bool has_failed_load(const TestEvidence& evidence);
+/// For a search that was stopped.
+Gap gap_of_early_end(const Findings& findings, const SearchScope& scope);
+
+/// The first reason why the search as a whole allows no pass. Later reasons would mostly follow
+/// from it. obligations.hpp has the reasons that concern one load or one lock.
 std::optional<Gap> missing_evidence(const Findings& findings, const SearchScope& scope);
 /// What the search did not try. These gaps are only listed.
 std::vector<Gap> untested_parts(const Plan& plan, const Findings& findings,

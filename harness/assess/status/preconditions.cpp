@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "core/fault_kinds.hpp"
@@ -9,6 +10,7 @@
 #include "core/row_stores.hpp"
 #include "core/waits.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
+#include "harness/assess/status/lock_evidence.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -75,13 +77,15 @@ class PreconditionCheck {
                  WorldTime to) const {
     const Rivalry& rivalry = attempt.rivalry;
     const auto is_rival_hold = [&](const Belief& hold) {
-      return holder_of(hold) != client && hold.from <= to && hold.to > from;
+      return holder_of(hold) != client && hold.from <= to && hold.to > from &&
+             (rivalry.locks.empty() || rivalry.locks.contains(lock_family_of(hold.lock)));
     };
     if (rivalry.is_about_reported_hold && std::ranges::any_of(record_.beliefs, is_rival_hold))
       return true;
     if (rivalry.is_about_reported_hold && had_attempt_without_data(client, from, to)) return true;
     // A rival that works for its whole period without reaching the data was kept out.
     const bool had_time = rivalry.is_about_reported_hold || to - from >= rivalry.period;
+    const bool needs_own_data = !had_time || (!rivalry.locks.empty() && !rivalry.data.empty());
     return std::ranges::any_of(requests_, [&](const Event* event) {
       const WorldTime end = finished_at(*event, log_);
       if (event->client == client || event->sent > to || end < from) return false;
@@ -92,7 +96,7 @@ class PreconditionCheck {
       if (rivalry.is_about_reported_hold && attempt.main.holds_client > 0s && !was_served)
         return false;
       const bool is_blocked = end >= to && has_rows(event->protocol) && may_change(*event);
-      return is_blocked || uses_any_of(*event, had_time ? written_ : rivalry.data);
+      return is_blocked || uses_any_of(*event, needs_own_data ? rivalry.data : written_);
     });
   }
 
@@ -183,14 +187,19 @@ bool had_rival_attempt(const Record& record) {
   });
 }
 
-bool has_reached_limit(const Record& record) {
+bool has_reached_limit(const Record& record, std::string_view family) {
   if (!record.events || !reports_holds(record) ||
       std::ranges::none_of(record.beliefs, allows_several_holders))
     return true;
-  const bool has_semaphore = declared_permits(record) > 0;
+  auto holds = record.beliefs | std::views::filter([family](const Belief& hold) {
+                 return family.empty() || lock_family_of(hold.lock) == family;
+               });
+  const bool has_semaphore =
+      std::ranges::any_of(holds, [](const Belief& hold) { return hold.permits > 0; });
   const std::set<std::string> nodes(record.processes.begin(), record.processes.end());
   const bool has_threads = has_several_threads(record);
-  return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+  return std::ranges::any_of(holds, [&](const Belief& hold) {
+    if (!family.empty() && hold.permits == 1) return !hold.shared;
     if (!has_semaphore) return !hold.shared;
     const bool has_more_clients = std::ssize(nodes) > hold.permits || has_threads;
     return hold.permits > 0 && has_more_clients && hold.from <= record.healed_at &&

@@ -18,6 +18,7 @@ bool was_met_by_call(const FaultSpan& fault, const Record& record);
 bool had_rival_attempt(const Record& record);
 
 /// False for readers alone, or for too few clients of a semaphore. They cannot break the lock.
-bool has_reached_limit(const Record& record);
+/// With the name of a lock without its IDs, only the holds of that lock count.
+bool has_reached_limit(const Record& record, std::string_view family = {});
 
 }  // namespace lockstep::assess

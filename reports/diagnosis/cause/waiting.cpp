@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "core/lock_use.hpp"
 #include "core/session_entries.hpp"
 #include "core/session_keys.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
@@ -41,7 +42,10 @@ class WaitSearch {
   explicit WaitSearch(const Investigation& run)
       : run_(run), record_(run.record()), log_(run.log()) {}
 
-  const Event* last_request() const { return last_request_of(stuck_client()); }
+  const Event* last_request() const {
+    const Event* const refusal = refusal_beside_progress();
+    return refusal != nullptr ? refusal : last_request_of(stuck_client());
+  }
 
   Cause find() {
     const Event* const last = last_request();
@@ -71,6 +75,60 @@ class WaitSearch {
     return event.answered == never && event.connection &&
            log_.connections[*event.connection].closed == never &&
            death_between(record_, event.client, event.sent) == never;
+  }
+
+  /// Whether the failure is that of a lock that nobody gets, and not that of one waiter.
+  bool is_about_stuck_lock() const {
+    return run_.failure.property == "deadlock-freedom" && stuck_client().empty();
+  }
+
+  /// The acquisitions that keep a lock stuck are older than this. A hold that began later was
+  /// only cut off by the end of the run.
+  WorldTime middle_of_final_phase() const {
+    return record_.healed_at + (record_.ended_at - record_.healed_at) / 2;
+  }
+
+  /// The locks that clients still acquire at the end.
+  std::set<std::string_view> working_locks() const {
+    std::set<std::string_view> locks;
+    for (const Event& event : log_.events) {
+      const LockOperation* const lock = operation_of(event, WaitKind::acquire);
+      if (lock != nullptr && lock->succeeded && event.sent > middle_of_final_phase())
+        locks.insert(lock->lock);
+    }
+    return locks;
+  }
+
+  /// Whether the verdict is about the lock that the request asks for.
+  bool asks_for_stuck_lock(const Event& request, const LockUses& uses) const {
+    const std::string* const lock = lock_attempted_by(request, uses);
+    if (lock == nullptr || run_.failure.verdict == nullptr) return false;
+    return std::ranges::any_of(run_.failure.verdict->witness, [&](const Evidence& evidence) {
+      return evidence.source.of == Source::Of::op &&
+             record_.history.at(evidence.source.index).key == *lock;
+    });
+  }
+
+  /// The last refusal of a lock that is stuck while others work; null if there is none.
+  const Event* refusal_beside_progress() const {
+    if (!is_about_stuck_lock() || record_.beliefs.empty() ||
+        record_.beliefs.back().from <= middle_of_final_phase())
+      return nullptr;
+    const std::set<std::string_view> working = working_locks();
+    const LockUses uses =
+        log_.grants_of_holds.empty() ? learn_lock_uses(record_, log_) : LockUses();
+    const Event* refusal = nullptr;
+    for (const Event& event : std::views::reverse(log_.events)) {
+      if (event.sent < record_.healed_at && !is_open(event)) continue;
+      if (!log_.is_from_application(event) || event.protocol == Protocol::output) continue;
+      const LockOperation* const lock = denied_lock(event);
+      const bool is_refused =
+          lock != nullptr && !working.contains(lock->lock) &&
+          (event.answered != never || record_.ended_at - event.sent > in_flight);
+      if (is_refused && asks_for_stuck_lock(event, uses)) return &event;
+      if (is_refused && refusal == nullptr) refusal = &event;
+    }
+    return refusal;
   }
 
   /// The last one that shows a problem, or else the very last.
@@ -180,6 +238,8 @@ class WaitSearch {
       return closes_cycle || explain_holder(next);
     }
     if (release == nullptr) {
+      if (!has_died && is_about_stuck_lock() && acquire->sent > middle_of_final_phase())
+        return false;
       cause_.mechanism = has_died ? Mechanism::holder_died : Mechanism::never_released;
       if (is_key && acquire->protocol == Protocol::redis) cause_.stores = Stores::redis;
       cause_.marks.try_emplace(&next);

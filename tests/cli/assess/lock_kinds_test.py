@@ -168,6 +168,50 @@ class Uses(Case):
         self.expect(result_of("uses.py job_with_limit 3", "long-work"), "risk", "long-work")
 
 
+class SeveralLocks(Case):
+    def test_two_right_locks_pass_and_each_gets_a_crash(self):
+        result = result_of("uses.py two_locks 3", "client-crash")
+        self.expect(result, "pass")
+        trials = {one["point"]: one["made_trials"] for one in result["coverage"]["by_point"]}
+        self.assertEqual(trials["client has reported a hold"], 3)
+
+    def test_the_cause_of_a_stuck_lock_is_not_the_hold_of_another(self):
+        finding = self.expect(result_of("uses.py two_locks", "client-crash"), "bug", "deadlock")
+        self.assertEqual(finding["mechanism"], "holder-died")
+
+    def test_a_lock_that_each_client_names_after_itself_is_not_tested(self):
+        result = result_of("uses.py lock_of_its_own 3", "client-crash")
+        self.expect(result, "unknown")
+        self.assertEqual([gap["id"] for gap in result["gaps"]], ["no-shared-lock"])
+        self.assertIn("report:client-?", result["unknown"])
+
+    def test_a_lock_that_the_observation_missed_gets_its_faults(self):
+        self.expect(result_of("uses.py lease_beside_file_lock 3", "pause"), "risk", "pause")
+
+    def test_a_lock_for_each_job_passes_unless_a_rare_kind_gets_stuck(self):
+        self.expect(result_of("uses.py jobs 3", "client-crash"), "pass")
+        self.expect(result_of("uses.py jobs_of_two_kinds 3", "client-crash"), "bug", "deadlock")
+
+    def test_the_locks_of_a_queue_pass_beside_another_lock(self):
+        self.expect(result_of("uses.py jobs_from_queue 3", "client-crash"), "pass")
+
+
+class RequestedRuns(Case):
+    def test_are_made_without_faults_too(self):
+        result = result_of("uses.py two_locks 3", "none", "--runs", "7")
+        self.expect(result, "pass")
+        self.assertGreaterEqual(result["runs"], 7)
+
+    def test_have_different_seeds(self):
+        result = result_of("uses.py rare_start_that_breaks_the_lock 3", "none", "--runs", "200")
+        self.expect(result, "bug", "two-holders")
+
+    def test_cannot_pass_if_the_budget_ends_first(self):
+        result = result_of("uses.py two_locks 3", "none", "--runs", "100000", "--budget", "5s")
+        self.expect(result, "unknown")
+        self.assertIn("missing-runs", [gap["id"] for gap in result["gaps"]])
+
+
 class JumpsOverAHiddenLease(Case):
     def finding(self, *jumps, program="hidden_renewer.py"):
         """Each jump has its seconds after the first grant, and its size in seconds."""

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/assess/status/comparison_gaps.hpp"
+#include "harness/assess/status/obligations.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
 namespace lockstep::assess {
@@ -19,21 +20,41 @@ class CompleteSearch : public testing::Test {
     findings.planned = findings.tested = {conditions::contention, conditions::short_pause};
     findings.points["point: app sends SET"] = {2, 2};
     findings.saw_contention = findings.reached_limit = findings.has_all_rounds = true;
+    findings.locks.by_family["job"] = {.is_shared = true, .reached_limit = true};
     findings.evidence = {.loads = {{.name = "POST /", .has_succeeded = true}},
                          .has_changed_checked_data = true,
                          .has_invariants = true,
                          .has_visible_store = true};
   }
 
-  /// The identifier of the gap, or "none".
+  std::vector<Obligation> obligations() const {
+    std::vector<Obligation> all = load_obligations(findings, scope);
+    std::ranges::move(lock_obligations(findings, scope), std::back_inserter(all));
+    if (const std::optional<Obligation> runs = run_obligation(findings, scope))
+      all.push_back(*runs);
+    return all;
+  }
+  std::vector<std::string> untested() const {
+    std::vector<std::string> names;
+    for (const Obligation& one : obligations()) {
+      if (one.obstacle) names.push_back(one.name);
+    }
+    return names;
+  }
+  /// In the order of the report.
+  std::vector<Gap> gaps() const {
+    std::vector<Gap> all;
+    if (const std::optional<Gap> gap = missing_evidence(findings, scope)) all.push_back(*gap);
+    for (const Obligation& one : obligations()) {
+      if (one.obstacle) all.push_back(*one.obstacle);
+    }
+    return all;
+  }
+  /// The identifier of the first gap, or "none".
   std::string gap() const {
-    const std::optional<Gap> gap = missing_evidence(findings, scope);
-    return std::string(gap && gap->forbids_pass() ? gap_type(gap->kind).name : "none");
+    return std::string(gaps().empty() ? "none" : gap_type(gaps().front().kind).name);
   }
-  TestStatus status_with_risk() const {
-    return status_of(FindingKind::risk,
-                     std::array{missing_evidence(findings, scope).value_or(Gap())});
-  }
+  TestStatus status_with_risk() const { return status_of(FindingKind::risk, gaps()); }
 
   Findings findings;
   SearchScope scope{.is_program = true};
@@ -78,7 +99,7 @@ TEST_F(CompleteSearch, EachMissingObservationForbidsAPass) {
 TEST_F(CompleteSearch, ABugNeedsNoFurtherEvidenceUnlessItsInvariantIsInDoubt) {
   findings.saw_contention = false;
   findings.list.push_back({{FindingKind::bug, "data-damage", "invariants"}, {}});
-  EXPECT_EQ(gap(), "none");
+  EXPECT_FALSE(missing_evidence(findings, scope).has_value());
   scope.doubtful_check = InvariantResult{.name = "always false"};
   EXPECT_EQ(gap(), "doubtful-invariant");
   EXPECT_FALSE(could_show_fix(findings, scope));
@@ -93,6 +114,7 @@ TEST_F(CompleteSearch, AStopMattersOnlyBeforeTheLastNeededTrial) {
 
 TEST_F(CompleteSearch, AWaivedFaultAndOneThatAModelRulesOutAreNotNeeded) {
   findings.tested.pop_back();
+  findings.locks = {};
   scope.is_program = false;
   EXPECT_EQ(gap(), "none");
   scope.is_program = true;
@@ -147,6 +169,67 @@ TEST_F(CompleteSearch, WhatCannotBeReadIsListedAlsoIfOnlyTheComparisonRuns) {
     EXPECT_THAT(untested_parts(*plan, findings, scope),
                 testing::Contains(Gap{GapKind::not_tested, "requests to queue"}));
   }
+}
+
+TEST_F(CompleteSearch, EachLoadMustSucceedEvenIfAnotherHasItsName) {
+  findings.evidence.loads.push_back({.name = "POST /"});
+  findings.evidence.loads.push_back({.name = "./send.sh"});
+  EXPECT_THAT(untested(), ElementsAre("POST / (load 2)", "./send.sh", "job"));
+}
+
+TEST_F(CompleteSearch, ARecordingNeedsOneRequestThatSucceedsUnderFaults) {
+  findings.evidence.loads = {{.name = "visit.har", .kind = LoadEvidence::Kind::recording},
+                             {.name = "POST /", .kind = LoadEvidence::Kind::recorded}};
+  EXPECT_THAT(untested(), ElementsAre("visit.har"));
+  findings.evidence.loads.back().has_succeeded = true;
+  EXPECT_THAT(untested(), ElementsAre());
+}
+
+TEST_F(CompleteSearch, OneContendedLockDoesNotStandForAnother) {
+  LockEvidence& report = findings.locks.by_family["report"] = {.reached_limit = true};
+  EXPECT_THAT(untested(), ElementsAre("report"));
+  EXPECT_EQ(status_with_risk(), TestStatus::risk);
+  report.is_handed_out = true;
+  EXPECT_THAT(untested(), ElementsAre());
+  report.is_private = true;
+  EXPECT_THAT(untested(), ElementsAre("report"));
+  scope.relies_on_comparison = true;
+  EXPECT_THAT(untested(), ElementsAre());
+}
+
+TEST_F(CompleteSearch, EachOfSeveralReportedLocksNeedsItsOwnFaults) {
+  const LockEvidence lock{.is_reported = true, .is_shared = true, .reached_limit = true};
+  findings.locks.by_family = {{"mail", lock}};
+  EXPECT_THAT(untested(), ElementsAre());
+  findings.locks.by_family = {{"mail", lock}, {"report", lock}};
+  findings.locks.by_family["mail"].has_trials = true;
+  EXPECT_THAT(untested(), ElementsAre("report"));
+}
+
+TEST_F(CompleteSearch, AnAbandonedKeyCountsOnlyIfALockUsesIt) {
+  findings.locks.by_family["job"].keys = {"lock:?"};
+  findings.locks.abandoned_keys = {"seen:4"};
+  EXPECT_EQ(gap(), "none");
+  findings.locks.abandoned_keys.insert("lock:4");
+  EXPECT_EQ(gap(), "possible-deadlock");
+}
+
+TEST_F(CompleteSearch, OnlyRunsWithAResultCountAsRequestedRuns) {
+  scope.requested_runs = findings.runs;
+  EXPECT_EQ(gap(), "none");
+  findings.unchecked_runs = 1;
+  EXPECT_EQ(gap(), "missing-runs");
+  scope.experiments = 1;
+  EXPECT_EQ(gap(), "none");
+}
+
+TEST_F(CompleteSearch, AShardNeedsItsShareOfTheRequestedRuns) {
+  scope.is_shard = true;
+  scope.requested_runs = findings.finished_trials = 30;
+  EXPECT_EQ(gap(), "none");
+  findings.finished_trials = 20;
+  findings.was_stopped = true;
+  EXPECT_EQ(gap(), "missing-runs");
 }
 
 TEST(Status, FollowsFromTheWorstFindingAndTheStrongestGap) {

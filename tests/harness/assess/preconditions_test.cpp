@@ -14,12 +14,12 @@ struct OneWrite {
 
 /// The fault hits app-1 from 2 s to 4 s. Its rivals use "sum", once in each `period`.
 bool could_fail(const std::string& kind, const Condition& condition, const OneWrite& write,
-                Duration period = 10s) {
+                Duration period = 10s, const std::set<std::string>& locks = {}) {
   const Fault fault{kind, {"self"}, {.step = "point: any"}, 2s};
   const Trial trial{.scenario = {},
                     .attempts = {{.main = {fault},
                                   .condition = condition,
-                                  .rivalry = {.data = {"sum"}, .period = period}}}};
+                                  .rivalry = {.data = {"sum"}, .period = period, .locks = locks}}}};
   const auto log = std::make_shared<EventLog>();
   log->events.push_back({.protocol = Protocol::redis,
                          .action = Event::Action::write,
@@ -45,6 +45,14 @@ TEST(Preconditions, APauseNeedsAnotherClientAtTheSameDataMeanwhile) {
 
 TEST(Preconditions, ARivalThatWorkedForItsWholePeriodWasKeptOut) {
   EXPECT_TRUE(could_fail("gc-pause", conditions::short_pause, {"app-2", "hits", 3s}, 1s));
+}
+
+TEST(Preconditions, AFaultForOneLockNeedsARivalAtThatLock) {
+  const auto has_rival = [](const std::string& key) {
+    return could_fail("gc-pause", conditions::short_pause, {"app-2", key, 3s}, 1s, {"job"});
+  };
+  EXPECT_TRUE(has_rival("sum"));
+  EXPECT_FALSE(has_rival("hits"));
 }
 
 TEST(Preconditions, ARivalThatBeginsToWaitForAFileLockDuringAPauseWasKeptOut) {

@@ -193,6 +193,44 @@ TEST(ProgramPlan, FailsEachStatementOfATransactionOnceAndTwice) {
             2);
 }
 
+TEST(ProgramPlan, PausesBeyondTheLeaseOnABranchThatOnlyOneRequestTakes) {
+  const std::vector<Trial> trials = trials_for(*plan_for_fake(), [](FakeRequest& request) {
+    if (!request.lock("job", lease_of_app)) return 409;
+    request.add_one(request.number() == 5 ? "bonus" : "sum");
+    request.unlock("job");
+    return 200;
+  });
+  EXPECT_THAT(statements_hit(trials, conditions::long_pause), Contains("SET bonus"));
+}
+
+TEST(ProgramPlan, TriesItsLongestFaultsInTheHoldsOfEachLock) {
+  const Point first{.name = "a", .recurs = true, .follows_effect = true, .is_in_hold = true};
+  Observation seen{FakeApplication::scenario(), {first, first, first}};
+  seen.points[0].locks = seen.points[1].locks = {"mail"};
+  seen.points[1].name = "b";
+  seen.points[2].name = "c";
+  seen.points[2].locks = {"report"};
+  const Profile profile{.type = {.is_program = true}, .has_holds = true, .stores = {"cache-1"}};
+  std::vector<std::string> points;
+  std::uint64_t skipped = 0;
+  for (const std::vector<Trial>& trials : point_trials(seen, profile, true, {}, skipped)) {
+    for (const Attempt& attempt : attempts_of(trials, conditions::outage))
+      points.push_back(attempt.main.fault.when.step);
+  }
+  EXPECT_THAT(points, ElementsAre("a", "c"));
+}
+
+TEST(ProgramPlan, WaitsOnceForARivalThatAPassDoesNotNeed) {
+  const Trial trial{
+      .scenario = {},
+      .attempts = {{.main = {}, .condition = conditions::long_pause, .waits_for_rival = true}}};
+  const TrialRun run{{}, {true}, {0}, {false}};
+  const std::vector<Trial> retries = retries_of(trial, run, true);
+  ASSERT_EQ(retries.size(), 1U);
+  EXPECT_TRUE(retries[0].attempts.at(0).was_prolonged);
+  EXPECT_THAT(retries_of(retries[0], run, true), IsEmpty());
+}
+
 TEST(ProgramPlan, PausesAtTheLastUnitOfAQuota) {
   const std::vector<Trial> trials = trials_for(*plan_for_fake(), [](FakeRequest& request) {
     if (request.get("used") < 5) request.increment("used");

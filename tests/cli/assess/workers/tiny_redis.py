@@ -14,6 +14,8 @@ def connect(host="redis"):
         line = stream.readline().strip()
         if line.startswith(b":"):
             return int(line[1:])
+        if line.startswith(b"$") and line != b"$-1":
+            return stream.readline().strip().decode()
         if line not in (b"+OK", b"$-1"):
             raise ConnectionError(line)
         return line == b"+OK"

@@ -1,5 +1,7 @@
 """uses.py USE [LEASE]: one way to use a Redis key as a lock. Without a lease, it never expires."""
+import fcntl
 import os
+import random
 import socket
 import sys
 import threading
@@ -85,6 +87,91 @@ def opposite_orders():
         for key in keys:
             print(f'{{"releases": "{key}"}}', flush=True)
             release(key)
+
+
+def turn(key):
+    if acquire(key):
+        print(f'{{"holds": "{key}"}}', flush=True)
+        time.sleep(0.4)
+        print(f'{{"releases": "{key}"}}', flush=True)
+        release(key)
+
+
+def two_locks():
+    while True:
+        turn("mail")
+        turn("report")
+        time.sleep(0.5)
+
+
+def lock_of_its_own():
+    while True:
+        turn("mail")
+        turn("report:" + os.environ["LOCKSTEP_NODE"])
+        time.sleep(0.5)
+
+
+def lease_beside_file_lock():
+    """Only the lock that is taken once in 20 s can expire."""
+    due = time.time() + 20
+    while True:
+        with open("/dev/shm/shared/job", "w") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            work()
+        if time.time() > due:
+            due += 20
+            turn("report")
+        time.sleep(2)
+
+
+def jobs(has_rare_kind=False):
+    """Every fourth job is of the rare kind, whose key has no expiry."""
+    while True:
+        call("SETNX", "start", int(time.time()))
+        for number in range(1, (int(time.time()) - call("INCRBY", "start", 0)) // 8 + 7):
+            key = f"job:{number}"
+            if call("SISMEMBER", "done", key):
+                continue
+            is_rare = has_rare_kind and number % 4 == 0
+            if not (call("SETNX", key, TOKEN) if is_rare else acquire(key)):
+                continue
+            if not call("SISMEMBER", "done", key):
+                print(f'{{"holds": "{key}"}}', flush=True)
+                time.sleep(0.4)
+                call("SADD", "done", key)
+                print(f'{{"releases": "{key}"}}', flush=True)
+            release(key)
+        time.sleep(2)
+
+
+def jobs_of_two_kinds():
+    jobs(has_rare_kind=True)
+
+
+def jobs_from_queue():
+    """The queue hands out each job once, and one client also renews a key now and then."""
+    while True:
+        call("RPUSH", "queue", call("INCR", "last"))
+        if call("SET", "janitor", TOKEN, "NX", "PX", 5000):
+            call("PEXPIRE", "janitor", 5000)
+        if job := call("LPOP", "queue"):
+            print(f'{{"holds": "export-{job}"}}', flush=True)
+            time.sleep(0.5)
+            print(f'{{"releases": "export-{job}"}}', flush=True)
+        turn("report")
+        time.sleep(1)
+
+
+def rare_start_that_breaks_the_lock():
+    is_rare = random.randrange(25) == 0
+    while True:
+        while not acquire():
+            if is_rare:
+                call("DEL", "job")
+            time.sleep(0.5)
+        work()
+        release()
+        time.sleep(1)
 
 
 def read_resource():
