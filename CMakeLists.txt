@@ -145,7 +145,7 @@ lockstep_embed(lockstep_cli server_files lockstep::example_server examples/lock_
 lockstep_embed(lockstep_cli worker_files lockstep::example_workers examples/clusters/*.py)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepPublic)
-target_link_libraries(lockstep_cli PRIVATE lockstep_public)
+target_link_libraries(lockstep_cli PRIVATE lockstep_public ${YAML_CPP_LIBRARIES})
 add_dependencies(lockstep_cli lockstep_version)
 
 # `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.

@@ -141,6 +141,10 @@ lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep:
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
   programs/deployment/committed_finding.sh SLOW $<TARGET_FILE:lockstep>)
+foreach(language Python Node Go Java)
+  lockstep_script_test(SavedFindings.ThatNeedRareTimingFailOnAnotherMachine/${language} cli 900
+    cli/assess/rare_timing_test.py SLOW $<TARGET_FILE:lockstep> ${language})
+endforeach()
 foreach(part Answer Work Loads Copies Cache)
   lockstep_script_test(Effort.ATestAnswersEarlyAndRepeatsNoWork/${part} cli 600
     cli/assess/effort_test.py SLOW $<TARGET_FILE:lockstep> ${part})

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cli/assess/new_findings.hpp"
+#include "cli/assess/saved_results.hpp"
 #include "cli/assess/test_runner.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/folder.hpp"
@@ -35,6 +37,32 @@ std::vector<std::string> files_of_finding(const std::string& directory,
   return names;
 }
 
+struct ShardResults {
+  std::vector<reports::TestReport> reports{};
+  std::vector<NewFindings> findings{};
+  std::vector<std::string> unchecked_races{};
+};
+
+Checked<ShardResults> read_shards(const std::vector<std::string>& directories) {
+  ShardResults shards;
+  for (const std::string& directory : directories) {
+    std::optional<reports::TestReport> result = result_in(directory);
+    if (!result) {
+      return complain({ExitCode::bad_file,
+                       "this directory has no result of a shard",
+                       directory,
+                       {},
+                       "write one with: lockstep test --shard I/N -o DIR"});
+    }
+    Checked<NewFindings> findings = read_shard_findings(directory);
+    if (!findings) return complain(findings.error());
+    std::ranges::copy(findings->unchecked_races, std::back_inserter(shards.unchecked_races));
+    shards.reports.push_back(std::move(*result));
+    shards.findings.push_back(std::move(*findings));
+  }
+  return shards;
+}
+
 }  // namespace
 
 bool names_test_results(const MergeRequest& request) {
@@ -50,21 +78,12 @@ Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext co
     return wrong_usage("the output directory has the result of a shard", request.out,
                        "name the output directory first: lockstep merge OUT SHARD...");
   }
-  std::vector<reports::TestReport> results;
-  for (const std::string& directory : request.files) {
-    std::optional<reports::TestReport> result = result_in(directory);
-    if (!result) {
-      return complain({ExitCode::bad_file,
-                       "this directory has no result of a shard",
-                       directory,
-                       {},
-                       "write one with: lockstep test --shard I/N -o DIR"});
-    }
-    results.push_back(std::move(*result));
-  }
-  Result<reports::MergedTest> merged = reports::merge_tests(results);
+  const Checked<ShardResults> shards = read_shards(request.files);
+  if (!shards) return complain(shards.error());
+  Result<reports::MergedTest> merged = reports::merge_tests(shards->reports);
   if (!merged) return complain({ExitCode::bad_file, merged.error().text, {}, {}, {}});
   reports::TestReport& report = merged->report;
+  expect_saved_races(shards->unchecked_races, report);
   std::vector<OutputFile> files;
   const std::vector<reports::TestFinding> in_shards = report.findings;
   reports::name_findings(report.findings);
@@ -78,9 +97,12 @@ Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext co
       file->name.replace(0, log_prefix_of(in_shards[i]).size(), log_prefix_of(finding));
       files.push_back(std::move(*file));
     }
+    save_finding(shards->findings[merged->sources[i]], name_of(in_shards[i]), finding, report);
     // A single run cannot show that it matches no serial order.
     const char* const verb = finding.id == not_serializable_risk ? "test" : "explain";
-    finding.reproduce = context.command(verb, path_in(request.out, scenario_file_of(finding)));
+    finding.reproduce = finding.saved.empty()
+                            ? context.command(verb, path_in(request.out, scenario_file_of(finding)))
+                            : context.command("test", finding.saved);
   }
   files.insert(files.end(), {{"test.json", test_json(report)}, {"index.html", test_page(report)}});
   const ExitCode code = exit_code_of(status_of(report));

@@ -3,39 +3,27 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <set>
 #include <utility>
 
-#include <fcntl.h>
-#include <sys/file.h>
-#include "cli/assess/dependency_versions.hpp"
-#include "cli/assess/recorded/load_recording.hpp"
-#include "cli/input/checkout.hpp"
+#include "cli/assess/program_command.hpp"
+#include "cli/assess/project_files.hpp"
+#include "cli/build.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/staging.hpp"
-#include "cli/support/descriptor.hpp"
+#include "core/program_settings.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
-using SavedStatus = reports::SavedFindingResult::Result;
-
-/// What tells the job's target from others that share its directory of findings.
-std::string target_key(const TestJob& job) {
-  std::string key = job.project.empty() ? job.request.scenario.lock : "";
-  if (key.starts_with("./")) key.erase(0, 2);
-  for (const std::string& service : job.request.scenario.services)
-    key += (key.empty() ? "--service " : " --service ") + service;
-  return deployment::without_secrets(key);
-}
 
 /// The saved seed, faults and timing, with today's programs and the settings that the user gave.
 Scenario with_current_target(Scenario saved, const DrawOptions& options) {
@@ -52,69 +40,172 @@ Scenario with_current_target(Scenario saved, const DrawOptions& options) {
   return saved;
 }
 
-bool belongs_to(const TestJob& job, const std::string& path, const FindingNotes& notes) {
+fs::path directory_of_programs(const Scenario& scenario) {
+  const std::string named = reports::uses_real_programs(scenario)
+                                ? deployment::source_of(scenario.lock_settings).directory
+                                : "";
+  return named.empty() ? "." : named;
+}
+
+ProgramCommand command_in(const Scenario& scenario) {
+  return read_command(deployment::source_of(scenario.lock_settings).command,
+                      directory_of_programs(scenario));
+}
+
+std::string text_of_setting(const Scenario& scenario, const char* name) {
+  return scenario.lock_settings.contains(name) ? scenario.lock_settings.text(name) : "";
+}
+
+/// For a finding whose scenario cannot be loaded. It may be damaged, or need another plugin.
+Kinship kinship_by_target(const TestJob& job, const std::string& target) {
+  const Scenario& base = job.options.base;
+  if (target.empty() || target == target_key(job)) return Kinship::same;
+  std::error_code absent;
+  const bool names_lock = target.find_first_of("./ ") == std::string::npos &&
+                          !fs::exists(directory_of_programs(base) / target, absent);
+  if (names_lock || !reports::uses_real_programs(base)) return Kinship::other;
+  return kinship_of(read_command(target, directory_of_programs(base)), command_in(base));
+}
+
+Kinship kinship_of_scenarios(const Scenario& saved, const Scenario& today) {
+  if (saved.lock != today.lock) return Kinship::other;
+  if (!reports::uses_real_programs(today)) return Kinship::same;
+  if (text_of_setting(saved, "command").empty() != text_of_setting(today, "command").empty())
+    return Kinship::other;
+  const Kinship kinship = kinship_of(command_in(saved), command_in(today));
+  const bool has_same_servers = std::ranges::all_of(
+      std::array{"service", "services"},
+      [&](auto name) { return text_of_setting(saved, name) == text_of_setting(today, name); });
+  return kinship == Kinship::same && !has_same_servers ? Kinship::variant : kinship;
+}
+
+Kinship kinship_of_finding(const TestJob& job, const std::string& path, const FindingNotes& notes,
+                           const Checked<SavedRun>& run) {
   const std::string project = project_of_finding(path);
   std::error_code absent;
-  return notes.target == target_key(job) &&
-         (job.project.empty() ? notes.project.empty()
-                              : fs::equivalent(project, job.project, absent));
+  if (!project.empty() && fs::equivalent(project, job.project, absent))
+    return notes.target == target_key(job) ? Kinship::same : Kinship::variant;
+  if (!project.empty() && (!run || !job.project.empty())) return Kinship::other;
+  // If its lockstep.toml is gone, no other test would try it.
+  if (project.empty() && !notes.project.empty()) return Kinship::same;
+  return run ? kinship_of_scenarios(run->scenario, job.options.base)
+             : kinship_by_target(job, notes.target);
 }
 
-reports::SavedFindingResult result_of_saved(const SavedRunOfTest& saved,
-                                            const assess::SavedResult& result, const TestJob& job) {
-  if (result.symptom) return {saved.path, SavedStatus::fails, "still fails"};
-  if (!result.was_checked) return {saved.path, SavedStatus::not_tried, "was not checked"};
-  const std::string changes =
-      saved.notes.versions.empty()
-          ? ""
-          : changed_versions(saved.notes.versions, dependency_versions(job.options.base));
-  const std::string since = changes.empty() ? "" : fmt::format(" ({})", changes);
-  if (!result.was_hit) {
-    return {saved.path, SavedStatus::missed,
-            "is retired, because the programs no longer reach its fault" + since};
-  }
-  return {saved.path, SavedStatus::passes,
-          result.was_moved
-              ? "passes when it is tried at each of today's statements" + since
-              : fmt::format("passes with {}{}", reports::counted(result.runs, "seed"), since)};
+/// Whether an option such as --lease or --env may have fixed the finding.
+bool has_other_options(const Scenario& saved, const Scenario& today) {
+  constexpr std::array<std::string_view, 7> of_this_checkout{
+      "name", "definition", "directory", "command", "images", "start_date", warm_up_setting};
+  const auto is_other = [&](const Settings::Entry& entry) {
+    return std::ranges::count(of_this_checkout, entry.name) == 0 &&
+           std::ranges::count(saved.lock_settings.entries(), entry) == 0;
+  };
+  return std::ranges::any_of(today.lock_settings.entries(), is_other) ||
+         saved.resource != today.resource || saved.seed != today.seed ||
+         (saved.clients != today.clients && !runs_deployment(today));
 }
 
-/// The same finding, if another test has saved it since this one began; else an empty string.
-std::string saved_meanwhile(const TestJob& job, const FindingNotes& notes) {
-  TestJob now = job;
-  add_saved_findings(now);
-  for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
-    for (const SavedRunOfTest& saved : now.*list) {
-      const bool is_new = std::ranges::count(job.*list, saved.path, &SavedRunOfTest::path) == 0;
-      if (is_new && saved.notes.id == notes.id && saved.notes.is_bug == notes.is_bug &&
-          saved.notes.race == notes.race)
-        return saved.path;
-    }
+/// A model's run is the same on every machine, so only another version of Lockstep can hide its
+/// bug. With the same version, its plugin has changed.
+bool is_unchanged(const TestJob& job, const FindingNotes& notes, const Scenario& saved,
+                  const Scenario& today) {
+  if (notes.files.empty() || has_other_options(saved, today)) return false;
+  const auto version = notes.versions.find("lockstep");
+  if (!reports::uses_real_programs(saved) && version != notes.versions.end() &&
+      version->second == build_version())
+    return false;
+  const fs::path directory = directory_of_programs(saved);
+  std::error_code absent;
+  const bool is_known =
+      !job.files.empty() && fs::equivalent(directory, directory_of_programs(today), absent);
+  return !has_changed(notes.files, is_known ? job.files : files_of_project(directory));
+}
+
+Checked<void> add_loaded_finding(TestJob& job, const std::string& path, FindingNotes notes,
+                                 const Scenario& saved, bool is_variant) {
+  const auto outdated = [&](const std::string& why) {
+    return complain({ExitCode::bad_file,
+                     "this finding does not fit the target any more: " + why,
+                     path,
+                     {},
+                     "delete it, and let `lockstep test` search again"});
+  };
+  if (saved.lock != job.options.base.lock) return outdated("it has another lock");
+  assess::SavedTrial trial{.scenario = with_current_target(saved, job.options),
+                           .conditions = notes.conditions,
+                           .seeds = assess::seeds_per_saved_finding};
+  if (job.request.scenario.seed && job.has_only_saved_runs)
+    trial.scenario.seed = job.options.base.seed;
+  if (const auto problems = problems_of(trial.scenario); !problems.empty())
+    return outdated(problems.front().what);
+  if (!reports::uses_real_programs(trial.scenario)) {
+    // A model's bug may have been found with another resource, whose risks are not the user's.
+    trial.reports_risks = !notes.is_bug;
+  } else if (notes.id != "program-error") {
+    // Its clients may start at once, and a program may then give up waiting for the lock.
+    trial.conditions = {assess::conditions::simultaneous_starts};
   }
+  const bool must_fail = !is_variant && is_unchanged(job, notes, saved, trial.scenario);
+  if (must_fail) trial.seeds = trial.nearby_runs = assess::runs_for_unchanged_finding;
+  const bool is_comparison = notes.id == not_serializable_risk;
+  (is_comparison ? job.saved_comparisons : job.saved)
+      .push_back({path, std::move(notes), std::move(trial), must_fail, is_variant});
   return {};
 }
 
-/// Returns the finding's directory. Throws std::system_error if it cannot be written.
-fs::path save_finding(const TestJob& job, FindingNotes notes, const Scenario& scenario) {
-  fs::create_directories(job.findings_directory);
-  const Descriptor lock(::open(job.findings_directory.c_str(), O_RDONLY | O_CLOEXEC));
-  ::flock(lock.number(), LOCK_EX);
-  if (fs::path other = saved_meanwhile(job, notes); !other.empty()) return other;
-  fs::path directory = fs::path(job.findings_directory) / notes.id;
-  for (int number = 2; fs::exists(fs::symlink_status(directory)); ++number)
-    directory.replace_filename(fmt::format("{}-{}", notes.id, number));
-  if (!job.project.empty())
-    notes.project = fs::relative(fs::absolute(job.project), fs::absolute(directory));
-  StagingDirectory staging(fs::weakly_canonical(fs::absolute(directory)));
-  staging.add(
-      {"scenario.toml",
-       portable_scenario(with_reference_to_file(with_needed_requests(scenario)), directory)});
-  staging.add({finding_file_name, finding_json(notes)});
-  staging.publish();
-  return directory;
+void add_unusable_finding(TestJob& job, const std::string& path, const std::string& why) {
+  job.findings_without_run.obstruct(
+      {LedgerKey::Kind::saved_finding, path},
+      {GapKind::unchecked_saved_run, fmt::format("it cannot be used ({})", why),
+       "Restore its files from version control. If it no longer applies, delete its directory."});
+}
+
+void add_finding_of_directory(TestJob& job, const std::string& path) {
+  if (!is_finding(path))
+    return add_unusable_finding(job, path, fmt::format("it has no {}", finding_file_name));
+  const Checked<FindingNotes> notes = read_finding_notes(path);
+  if (!notes) return add_unusable_finding(job, path, notes.error().what);
+  const Checked<SavedRun> run = load_run(path);
+  const Kinship kinship = kinship_of_finding(job, path, *notes, run);
+  if (kinship == Kinship::other) return job.findings_of_other_targets.push_back(path);
+  if (!run) return add_unusable_finding(job, path, run.error().what);
+  const bool is_variant = kinship == Kinship::variant;
+  const Checked<void> added = add_loaded_finding(job, path, *notes, run->scenario, is_variant);
+  if (added) return;
+  if (is_variant) return job.findings_of_other_targets.push_back(path);
+  add_unusable_finding(job, path, added.error().what);
+}
+
+/// An earlier test of the same program may have started in another directory, and saved there.
+void add_findings_beside_program(TestJob& job) {
+  if (!reports::uses_real_programs(job.options.base) || job.request.findings) return;
+  const ProgramCommand today = command_in(job.options.base);
+  std::set<fs::path> directories;
+  for (const fs::path& file : today.files) {
+    for (fs::path at = file.parent_path(); at.has_relative_path(); at = at.parent_path())
+      directories.insert(at / default_findings_directory);
+  }
+  for (const fs::path& directory : directories) {
+    std::error_code absent;
+    if (fs::equivalent(directory, job.findings_directory, absent)) continue;
+    for (const std::string& path : findings_in(fs::proximate(directory, absent))) {
+      const Checked<SavedRun> run = load_run(path);
+      if (run && reports::uses_real_programs(run->scenario) &&
+          share_a_file(command_in(run->scenario), today))
+        add_finding_of_directory(job, path);
+    }
+  }
 }
 
 }  // namespace
+
+std::string target_key(const TestJob& job) {
+  std::string key = job.project.empty() ? job.request.scenario.lock : "";
+  if (key.starts_with("./")) key.erase(0, 2);
+  for (const std::string& service : job.request.scenario.services)
+    key += (key.empty() ? "--service " : " --service ") + service;
+  return deployment::without_secrets(key);
+}
 
 Checked<std::string> project_for_finding(const std::string& finding) {
   const Checked<FindingNotes> notes = read_finding_notes(finding);
@@ -147,9 +238,10 @@ void choose_findings_directory(TestJob& job, const ProjectFile& project, bool is
              word.starts_with("../");
     });
     job.saves_findings = is_own && is_here && !is_scenario;
-    if (job.saves_findings) job.findings_directory = default_findings_directory;
+    if (is_own && !is_scenario) job.findings_directory = default_findings_directory;
   }
-  job.saves_findings &= job.request.shard.empty();  // Only the merged result has the findings.
+  // The user may edit the files while the test runs, so they are read first.
+  if (job.saves_findings) job.files = files_of_project(directory_of_programs(job.options.base));
 }
 
 Checked<void> add_saved_finding(TestJob& job, const std::string& path) {
@@ -157,124 +249,19 @@ Checked<void> add_saved_finding(TestJob& job, const std::string& path) {
   if (!notes) return complain(notes.error());
   const Checked<SavedRun> run = load_run(path);
   if (!run) return complain(run.error());
-  const auto outdated = [&](const std::string& why) {
-    return complain({ExitCode::bad_file,
-                     "this finding does not fit the target any more: " + why,
-                     path,
-                     {},
-                     "delete it, and let `lockstep test` search again"});
-  };
-  if (run->scenario.lock != job.options.base.lock) return outdated("it has another lock");
-  assess::SavedTrial trial{.scenario = with_current_target(run->scenario, job.options),
-                           .conditions = notes->conditions,
-                           .seeds = assess::seeds_per_saved_finding};
-  if (job.request.scenario.seed && job.has_only_saved_runs)
-    trial.scenario.seed = job.options.base.seed;
-  if (const auto problems = problems_of(trial.scenario); !problems.empty())
-    return outdated(problems.front().what);
-  if (!reports::uses_real_programs(trial.scenario)) {
-    // A model's bug may have been found with another resource, whose risks are not the user's.
-    trial.reports_risks = !notes->is_bug;
-  } else if (notes->id != "program-error") {
-    // Its clients may start at once, and a program may then give up waiting for the lock.
-    trial.conditions = {assess::conditions::simultaneous_starts};
-  }
-  const bool is_comparison = notes->id == not_serializable_risk;
-  (is_comparison ? job.saved_comparisons : job.saved)
-      .push_back({path, std::move(*notes), std::move(trial)});
-  return {};
+  return add_loaded_finding(job, path, std::move(*notes), run->scenario, false);
 }
 
 void add_saved_findings(TestJob& job) {
-  for (const std::string& path : findings_in(job.findings_directory)) {
-    const Checked<FindingNotes> notes = read_finding_notes(path);
-    if (notes && !belongs_to(job, path, *notes)) continue;
-    const Checked<void> added = add_saved_finding(job, path);
-    if (!added) {
-      job.warnings.push_back(fmt::format("{} was not tried: {}", path, added.error().what));
-      continue;
-    }
-    if (notes->id == not_serializable_risk) continue;
-    SavedRunOfTest& saved = job.saved.back();
-    const auto is_selected = [&](const Fault& fault) {
-      return job.selection.kinds.contains(fault.kind);
-    };
-    const FaultType* const risk = find_fault_type(saved.notes.id);
-    saved.is_selected =
-        job.selection.is_all ||
-        (saved.notes.is_bug ? std::ranges::all_of(saved.trial.scenario.faults, is_selected)
-                            : risk != nullptr && job.selection.risks.contains(risk->id));
+  std::error_code problem;
+  const fs::directory_iterator listing(job.findings_directory, problem);
+  if (problem == std::errc::permission_denied)
+    add_unusable_finding(job, job.findings_directory, problem.message());
+  for (const std::string& path : findings_and_remains_in(job.findings_directory)) {
+    job.known_findings.push_back(fs::path(path).filename());
+    add_finding_of_directory(job, path);
   }
-}
-
-void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult>& results,
-                       bool could_show_fix, reports::TestReport& report) {
-  auto result = results.begin();
-  for (const SavedRunOfTest& saved : job.saved) {
-    assess::SavedResult made = saved.is_selected ? *result++ : assess::SavedResult();
-    if (job.shard.count > 1 && made.runs == 0) continue;  // Another shard has it.
-    made.was_checked &= could_show_fix;
-    const reports::SavedFindingResult one = result_of_saved(saved, made, job);
-    const bool is_open = one.result == SavedStatus::missed || one.result == SavedStatus::not_tried;
-    if (job.has_only_saved_runs && is_open) {
-      report.gaps.push_back({GapKind::unchecked_saved_run, "the saved run " + one.text,
-                             "Run the whole test, which tries that fault at today's points."});
-    }
-    if (saved.notes.id.empty()) continue;  // A scenario's own run is no finding.
-    report.saved.push_back(one);
-    for (reports::TestFinding& finding : report.findings) {
-      const bool shows_it =
-          made.symptom ? made.symptom->id == finding.id
-                       : one.result == SavedStatus::not_tried && saved.notes.id == finding.id;
-      if (shows_it && finding.saved.empty() && finding.kind != FindingKind::note && !finding.race)
-        finding.saved = saved.path;
-    }
-  }
-}
-
-std::optional<TestJob> job_for_retired_finding(TestJob job, const reports::TestReport& report) {
-  if (!job.has_only_saved_runs || job.saved.empty() || report.saved.empty() ||
-      report.was_cut_short || report.saved.front().result != SavedStatus::missed)
-    return std::nullopt;
-  const SavedRunOfTest saved = std::exchange(job.saved, {}).front();
-  job.has_only_saved_runs = false;
-  job.selection = selection_of(saved.notes.id);
-  for (const Fault& fault : saved.trial.scenario.faults) {
-    if (saved.notes.is_bug) job.selection.risks.merge(selection_of(fault.kind).risks);
-  }
-  job.selection.risks.insert(FaultId::contention);
-  job.warnings.push_back(
-      "the saved run no longer fails, because its statement is gone. Its fault was tried "
-      "wherever it applies today");
-  return job;
-}
-
-void save_findings(const TestJob& job, FinishedTest& finished) {
-  reports::TestReport& report = finished.report;
-  if (!job.saves_findings) return;
-  for (std::size_t i = 0; i < report.findings.size(); ++i) {
-    reports::TestFinding& finding = report.findings[i];
-    // After an interruption, only a race is known to be confirmed and small.
-    if (!is_open(finding) || !finding.saved.empty() || (report.was_interrupted && !finding.race))
-      continue;
-    const Scenario& scenario = finished.runs[i].scenario;
-    FindingNotes notes{.id = finding.id,
-                       .is_bug = finding.kind == FindingKind::bug,
-                       .summary = summary_of(finding),
-                       .target = target_key(job),
-                       .versions = dependency_versions(scenario)};
-    if (finding.race)
-      notes.race = finding.race->accept.empty() ? finding.race->requests : finding.race->accept;
-    if (!reports::uses_real_programs(scenario)) notes.conditions = finished.conditions[i];
-    try {
-      finding.saved = save_finding(job, std::move(notes), scenario);
-      report.new_findings_in = job.findings_directory;
-    } catch (const std::system_error& failure) {
-      report.warnings.push_back(fmt::format("the findings were not saved in {}: {}",
-                                            job.findings_directory, failure.code().message()));
-      return;
-    }
-  }
+  add_findings_beside_program(job);
 }
 
 }  // namespace lockstep

@@ -11,6 +11,7 @@
 #include "cli/input/finding_files.hpp"
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
+#include "core/ledger.hpp"
 #include "harness/assess/plan/narrowed_plan.hpp"
 #include "harness/campaign/shard.hpp"
 #include "harness/contained.hpp"
@@ -28,7 +29,8 @@ struct SavedRunOfTest {
   std::string path;
   FindingNotes notes;  // without an identifier if it is no finding
   assess::SavedTrial trial;
-  bool is_selected = true;
+  bool is_unchanged = false;  // Nothing that could fix it has changed, so it must still fail.
+  bool is_variant = false;    // It was saved for the same program with other arguments.
 };
 
 struct TestJob {
@@ -52,6 +54,10 @@ struct TestJob {
   bool measures_margins = true;
   bool shows_every_cause = true;  // The short report has only that of its first risk.
   RecordingNotes recording{};
+  TestLedger findings_without_run{};  // such as those that are unreadable
+  std::vector<std::string> findings_of_other_targets{};
+  std::vector<std::string> known_findings{};   // the names of all in `findings_directory`
+  std::map<std::string, std::string> files{};  // FindingNotes::files for its new findings
 };
 
 /// The target is `request.scenario.lock`.

@@ -13,7 +13,7 @@
 #include "cli/assess/race_test.hpp"
 #include "cli/assess/recorded/endpoint_report.hpp"
 #include "cli/assess/recorded/load_recording.hpp"
-#include "cli/assess/saved_findings.hpp"
+#include "cli/assess/saved_results.hpp"
 #include "cli/assess/test_coverage.hpp"
 #include "cli/assess/test_progress.hpp"
 #include "cli/support/interrupt.hpp"
@@ -37,9 +37,7 @@ constexpr std::int64_t explain_percent = 100;
 
 std::unique_ptr<assess::NarrowedPlan> plan_for(const TestJob& job) {
   std::vector<assess::SavedTrial> saved;
-  for (const SavedRunOfTest& one : job.saved) {
-    if (one.is_selected) saved.push_back(one.trial);
-  }
+  std::ranges::transform(job.saved, std::back_inserter(saved), &SavedRunOfTest::trial);
   const auto make = supports_default_faults(job.options.base) ? assess::plan_for_model
                                                               : assess::plan_for_programs;
   return std::make_unique<assess::NarrowedPlan>(make(job.options, job.selection), job.selection,
@@ -109,6 +107,7 @@ class TestRun {
     reports::name_findings(report.findings);
     report_saved_runs(job_, plan_->results(), assess::could_show_fix(findings, scope), report);
     races.complete(report);
+    settle_saved_findings(job_, report);
     report_endpoints(job_, findings, races.result(), report);
     for (const auto& [fault, symptom] : findings.failures) {
       report.failures[fault] = {symptom.kind, symptom.id};

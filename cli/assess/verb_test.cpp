@@ -7,8 +7,9 @@
 
 #include "backends/backend.hpp"
 #include "cli/assess/dry_run.hpp"
+#include "cli/assess/new_findings.hpp"
 #include "cli/assess/same_work.hpp"
-#include "cli/assess/saved_findings.hpp"
+#include "cli/assess/saved_results.hpp"
 #include "cli/assess/test_files.hpp"
 #include "cli/check/output.hpp"
 #include "cli/input/checkout.hpp"
@@ -113,7 +114,11 @@ FinishedTest test_target(const TestJob& job, const VerbContext& context) {
     finished = run_test(*wider, context.terminal);
     finished.report.saved = std::move(saved);
   }
-  save_findings(job, finished);
+  if (job.request.shard.empty()) {  // Otherwise the merge saves them.
+    const NewFindings findings = new_findings_of(job, finished);
+    for (reports::TestFinding& finding : finished.report.findings)
+      save_finding(findings, name_of(finding), finding, finished.report);
+  }
   point_to_saved_runs(finished.report, job.request.output, context);
   return finished;
 }
@@ -148,7 +153,10 @@ TestResults test_one(const TestJob& job, const VerbContext& context) {
                                         : test_output(finished, output, context))
                        << std::flush;
   TestResults results{.reports = {finished.report}, .code = finished.code};
-  if (!output.empty()) results.files = test_files(finished, output);
+  if (output.empty()) return results;
+  results.files = test_files(finished, output);
+  if (!job.request.shard.empty() && !job.findings_directory.empty())
+    results.files.push_back(shard_findings_file(new_findings_of(job, finished)));
   return results;
 }
 

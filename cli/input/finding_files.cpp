@@ -40,7 +40,10 @@ assess::Condition condition_in(const nlohmann::json& json) {
           .breaks_assumption = json.at("assumed_away")};
 }
 
-FindingNotes notes_in(const nlohmann::json& json) {
+}  // namespace
+
+FindingNotes finding_notes_in(const std::string& text) {
+  const nlohmann::json json = nlohmann::json::parse(text);
   if (json.at("schema_version") != 1) throw std::invalid_argument("a later version wrote it");
   FindingNotes notes{.id = json.at("id"),
                      .is_bug = json.at("kind") == "bug",
@@ -51,10 +54,9 @@ FindingNotes notes_in(const nlohmann::json& json) {
                      .race = json.value("race", "")};
   for (const nlohmann::json& one : json.at("conditions"))
     notes.conditions.push_back(condition_in(one));
+  if (json.contains("files")) json.at("files").get_to(notes.files);
   return notes;
 }
-
-}  // namespace
 
 std::string finding_json(const FindingNotes& notes) {
   JsonWriter json;
@@ -70,7 +72,9 @@ std::string finding_json(const FindingNotes& notes) {
   for (const auto& [name, version] : notes.versions) json.field(name, version);
   json.end();
   if (!notes.race.empty()) json.field("race", notes.race);
-  json.end();
+  json.key("files").object();
+  for (const auto& [name, checksum] : notes.files) json.field(name, checksum);
+  json.end().end();
   return json.text() + "\n";
 }
 
@@ -84,7 +88,7 @@ Checked<FindingNotes> read_finding_notes(const std::string& finding) {
   const FileResult<std::string> text = read_deployment_text(file);
   if (!text) return bad_file(file, {}, text.error());
   try {
-    return notes_in(nlohmann::json::parse(*text));
+    return finding_notes_in(*text);
   } catch (const std::exception& error) {
     return complain({ExitCode::bad_file,
                      fmt::format("this finding is unreadable: {}", error.what()),
@@ -111,6 +115,19 @@ std::vector<std::string> findings_in(const std::string& directory) {
   }
   std::ranges::sort(findings);
   return findings;
+}
+
+std::vector<std::string> findings_and_remains_in(const std::string& directory) {
+  std::vector<std::string> all = findings_in(directory);
+  std::error_code absent;
+  for (const fs::directory_entry& entry : fs::directory_iterator(directory, absent)) {
+    std::error_code problem;
+    const bool may_have_scenario = fs::exists(entry.path() / "scenario.toml", problem) || problem;
+    const bool is_hidden = entry.path().filename().string().starts_with('.');
+    if (may_have_scenario && !is_hidden && !is_finding(entry.path())) all.push_back(entry.path());
+  }
+  std::ranges::sort(all);
+  return all;
 }
 
 std::string main_finding_in(const std::string& directory) {
@@ -140,7 +157,10 @@ std::vector<std::string> expand_targets(const std::vector<std::string>& targets)
   std::vector<std::string> all;
   for (const std::string& target : targets) {
     std::vector<std::string> findings;
-    if (!names_deployment(target)) findings = findings_in(target);
+    const bool has_only_findings =
+        (fs::path(target) / "").parent_path().filename() == default_findings_directory;
+    if (!names_deployment(target))
+      findings = has_only_findings ? findings_and_remains_in(target) : findings_in(target);
     if (findings.empty()) findings = {target};
     all.insert(all.end(), findings.begin(), findings.end());
   }

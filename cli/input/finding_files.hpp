@@ -11,6 +11,7 @@
 
 namespace lockstep {
 
+constexpr const char* default_findings_directory = "lockstep-findings";
 constexpr const char* finding_file_name = "finding.json";
 
 /// The content of finding.json.
@@ -23,15 +24,21 @@ struct FindingNotes {
   std::vector<assess::Condition> conditions{};  // only of a model
   std::map<std::string, std::string> versions{};
   std::string race{};  // tells it from other races with the same identifier
+  /// The checksums of the project's files (cli/assess/project_files.hpp). Early releases have none.
+  std::map<std::string, std::string> files{};
 };
 
 std::string finding_json(const FindingNotes& notes);
+/// Throws std::exception if the text is invalid.
+FindingNotes finding_notes_in(const std::string& text);
 /// For a file that -o wrote, only the identifier is known.
 Checked<FindingNotes> read_finding_notes(const std::string& finding);
 
 bool is_finding(const std::string& path);
 /// The findings in a directory, by name.
 std::vector<std::string> findings_in(const std::string& directory);
+/// Those, and the subdirectories that have lost their finding.json.
+std::vector<std::string> findings_and_remains_in(const std::string& directory);
 /// The finding that a result of `lockstep test` shows first; empty if there is none.
 std::string main_finding_in(const std::string& directory);
 /// The lockstep.toml that a finding was saved for; empty if there is none.

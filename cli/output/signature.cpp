@@ -20,7 +20,8 @@ constexpr auto result_name_patterns = std::to_array<const char*>(
      "odds.json",     "odds.html",       "base.toml",      "exhaust.json",  "scoreboard.json",
      "scoreboard.md", "playground.html", "libraries.json", "libraries.md",  "cell.*.html",
      "cell.*.toml",   "failure.*.html",  "failure.*.toml", "report.*.md",   "first.*.toml",
-     "test.json",     "finding.*.html",  "finding.*.toml", "finding.*.log", "node.*.log"});
+     "test.json",     "finding.*.html",  "finding.*.toml", "finding.*.log", "node.*.log",
+     "findings.json"});
 
 /// Patterns for fnmatch.
 struct SignaturePattern {

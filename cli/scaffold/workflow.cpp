@@ -1,11 +1,12 @@
 #include "cli/scaffold/workflow.hpp"
 
 #include <fmt/format.h>
+#include <yaml-cpp/emitter.h>
 
+#include <algorithm>
 #include <sstream>
 
 #include "cli/build.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "repository.hpp"
 #include "template_files.hpp"
@@ -32,11 +33,10 @@ constexpr const char* docker_installation[] = {
     "apt-get update && apt-get install -y docker-ce-cli docker-buildx-plugin "
     "docker-compose-plugin"};
 
-/// A path in a command may have characters that end a plain YAML scalar.
-std::string yaml_command(const std::string& command) {
-  const bool is_plain = command.find(": ") == std::string::npos &&
-                        command.find_first_of("#\n\t") == std::string::npos;
-  return is_plain ? command : json_quoted(command);
+std::string yaml_scalar(const std::string& text, YAML::EMITTER_MANIP style = YAML::Auto) {
+  YAML::Emitter scalar;
+  scalar << style << text;
+  return scalar.c_str();
 }
 
 /// Returns false if the text does not have the placeholder.
@@ -44,6 +44,31 @@ bool fill_placeholder(std::string& text, std::string_view placeholder, const std
   const std::size_t at = text.find(placeholder);
   if (at != std::string::npos) text.replace(at, placeholder.size(), value);
   return at != std::string::npos;
+}
+
+/// For a line that is an item of a list, or a key with its value. It quotes the whole value.
+bool fill_scalar(std::string& line, std::string_view placeholder, const std::string& value) {
+  if (line.find(placeholder) == std::string::npos) return false;
+  const std::size_t start = std::min(line.find("- "), line.find(": ")) + 2;
+  std::string scalar = line.substr(start);
+  // A directory's name alone could be read as a number or a Boolean.
+  const YAML::EMITTER_MANIP style = scalar == placeholder ? YAML::DoubleQuoted : YAML::Auto;
+  fill_placeholder(scalar, placeholder, value);
+  line.replace(start, std::string::npos, yaml_scalar(scalar, style));
+  return true;
+}
+
+/// GitLab expands variables in the path of an artifact, and then matches it as a pattern. Its
+/// runner splits that pattern and joins it again (processPath in file_archiver.go), which a
+/// character class survives.
+std::string literal_pattern(const std::string& path) {
+  std::string pattern;
+  for (const char c : path) {
+    const std::string text = c == '\\' ? R"(\\)" : std::string(1, c);
+    const bool is_special = std::string_view("\\*?[{}$").find(c) != std::string_view::npos;
+    pattern += is_special ? "[" + text + "]" : text;
+  }
+  return pattern;
 }
 
 /// Leaves out empty lines.
@@ -64,20 +89,20 @@ std::string fill_workflow(std::string_view workflow, const WorkflowDraft& draft,
     steps.insert(steps.begin(), fmt::format("sudo apt-get update && sudo apt-get install -y {}",
                                             fmt::join(draft.packages, " ")));
   }
-  const std::string prefix = draft.directory == "." ? "" : draft.directory + "/";
+  const std::string prefix = draft.directory == "." ? "" : literal_pattern(draft.directory) + "/";
   std::istringstream lines(with_release(std::string(workflow)));
   std::string text;
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with("SETUP")) {
       line.erase(line.rfind(' ') + 1);
-      for (const std::string& step : steps) text += line + yaml_command(step) + "\n";
+      for (const std::string& step : steps) text += line + yaml_scalar(step) + "\n";
       continue;
     }
     if (fill_placeholder(line, "FILE_TIMES", "")) {
       text += indented(templates::file_times_py, line);
       continue;
     }
-    if (!fill_placeholder(line, "DIRECTORY", directory)) fill_placeholder(line, "PREFIX", prefix);
+    if (!fill_scalar(line, "DIRECTORY", directory)) fill_scalar(line, "PREFIX", prefix);
     text += line + "\n";
   }
   return text;
@@ -99,7 +124,7 @@ std::string with_release(std::string workflow) {
 }
 
 std::string github_workflow(const WorkflowDraft& draft) {
-  return fill_workflow(templates::test_on_github_yml, draft, json_quoted(draft.directory));
+  return fill_workflow(templates::test_on_github_yml, draft, draft.directory);
 }
 
 std::string gitlab_workflow(const WorkflowDraft& draft) {

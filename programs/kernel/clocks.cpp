@@ -13,11 +13,17 @@ Clocks::Clocks(Env& env, Descriptor page_file)
 }
 
 void Clocks::begin_turn() {
-  const std::int64_t here = nanos(env_.steady_now());
-  const std::int64_t now = std::max(here, nanos(ahead_));
+  const std::int64_t now = nanos(env_.steady_now());
   page_->now = std::max(page_->now, now);  // Another thread may have read a later time.
   page_->horizon = now + max_lead.count();
-  page_->wall_offset = nanos(env_.wall_now()) - here;
+  page_->wall_offset = nanos(env_.wall_now()) - now;
+}
+
+void Clocks::rewind() {
+  page_->now = nanos(env_.steady_now());
+  page_->cpu_time = page_->calibration_time = page_->cycles = 0;
+  page_->streak = {};
+  page_->random_reads = 0;
 }
 
 bool Clocks::charge_call() {

@@ -30,8 +30,8 @@ class Clocks {
 
   const Descriptor& page_file() const { return file_; }
 
-  /// Lets the program continue as if the simulation had caught up with it.
-  void run_ahead() { ahead_ = reached(); }
+  /// Forgets the readings of the programs so far (startup.hpp).
+  void rewind();
   bool may_continue() const { return page_->now < page_->horizon; }
   const TimePage& state() const { return *page_; }
   void set(const TimePage& state) { *page_ = state; }
@@ -67,7 +67,6 @@ class Clocks {
   Env& env_;
   Descriptor file_;
   TimePage* page_;
-  SteadyTime ahead_{};
 };
 
 const Deadline never = SteadyTime::max();

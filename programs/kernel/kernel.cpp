@@ -7,12 +7,31 @@
 
 #include <algorithm>
 
+#include "programs/arch/syscalls.hpp"
 #include "programs/kernel/scheduler.hpp"
 #include "programs/kernel/signals.hpp"
-#include "programs/kernel/startup.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::programs {
+namespace {
+
+/// A thread that polls for a file without sleeping needs the time to pass.
+constexpr std::uint32_t most_free_lookups = 1 << 15;
+
+bool may_be_lookup(const Thread& thread) {
+  constexpr int changes = O_WRONLY | O_RDWR | O_CREAT | O_TRUNC;
+  switch (thread.number()) {
+#define LOCKSTEP_CASE(name) case SYS_##name:
+    LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_CASE)
+#undef LOCKSTEP_CASE
+    case SYS_read: return true;
+    case SYS_open: return (thread.integer(1) & changes) == 0;
+    case SYS_openat: return (thread.integer(2) & changes) == 0;
+    default: return false;
+  }
+}
+
+}  // namespace
 
 Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file,
                std::unique_ptr<Start> start)
@@ -24,7 +43,7 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file,
       clocks_(env, std::move(page_file)),
       output_(env, run, supervisor_, refusals_),
       seed_(env.random().next()),
-      is_starting_(std::exchange(machine.is_new, false)),
+      startup_(env),
       network_(*this),
       timers_(*this) {
   // This is SECCOMP_IOCTL_NOTIF_SET_FLAGS with SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP (Linux 6.6). A
@@ -32,6 +51,7 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file,
   ::ioctl(supervisor_.listener(), SECCOMP_IOW(4, std::uint64_t), 1ul);
   for (const int pipe : {supervisor_.output(), supervisor_.errors()}) network_.watch_output(pipe);
   machine_.kernel = this;
+  machine_.is_new = false;
   node().set_hooks(this);
   start_->attach(*this);
 }
@@ -76,13 +96,6 @@ void Kernel::start_thread(Thread& thread) {
 Task<void> Kernel::run_thread(Thread& thread) {
   while (!thread.exited && !finished_) {
     while (!thread.in_syscall) co_await thread.woken.wait();
-    if (std::exchange(is_ahead_, false)) {
-      for (const SteadyTime turn : startup_turns_) co_await env_.sleep_until(turn);
-      const std::optional<Reply> at_once =
-          clocks_.may_continue() ? answer_now(thread) : std::nullopt;
-      if (at_once && !finished_) step(thread, *at_once);
-      if (at_once) continue;
-    }
     const Reply reply = co_await answer(thread);
     if (finished_) break;
     step(thread, reply);
@@ -93,8 +106,9 @@ Task<void> Kernel::run_thread(Thread& thread) {
 Task<Reply> Kernel::answer(Thread& thread) {
   CallProgress& progress = thread.progress;
   // The simulation catches up with the cost of the program's syscalls and clock readings.
-  const Duration delay = progress.must_wait ? 0s : scheduling_delay(0s);
-  co_await run_at(thread, clocks_.reached() + delay + std::exchange(thread.stall, 0s));
+  const SteadyTime reached = startup_.is_over() ? clocks_.reached() : env_.steady_now();
+  const Duration delay = progress.must_wait ? 0s : scheduling_delay(thread, 0s);
+  co_await run_at(thread, reached + delay + std::exchange(thread.stall, 0s));
   if (progress.shared_file == CallProgress::SharedFile::not_used && !progress.must_wait &&
       !progress.reply) {
     progress.reply = answer_now(thread);
@@ -108,6 +122,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
     progress.reply = answer_now(thread);
   }
   if (!progress.reply) {
+    thread.history.free_lookups = 0;
     progress.reply = co_await find_syscall(thread.number())->wait(*this, thread);
     thread.ready = nullptr;
     if (std::exchange(thread.interrupted, false)) progress.reply = interrupted_reply(thread);
@@ -126,21 +141,40 @@ Task<void> Kernel::run_at(Thread& thread, SteadyTime time) {
   }
 }
 
-Duration Kernel::scheduling_delay(Duration if_alone) {
-  return has_several_threads() ? draw_scheduling_delay(env_.random()) : if_alone;
+/// It leaves the node's stream alone, so a program's random bytes do not depend on the schedule.
+Random Kernel::scheduling_random(Thread& thread) {
+  ThreadHistory& history = thread.history;
+  return env_.random()
+      .fork(seed_)
+      .fork(history.lineage)
+      .fork(static_cast<std::uint64_t>(thread.number()))
+      .fork(history.calls[thread.number()])
+      .fork(thread.progress.scheduling_draws++);
+}
+
+Duration Kernel::scheduling_delay(Thread& thread, Duration if_alone) {
+  if (!startup_.is_over()) return 0s;
+  if (!has_several_threads()) return if_alone;
+  Random random = scheduling_random(thread);
+  return draw_scheduling_delay(random, node().world().options().step_max);
 }
 
 void Kernel::consider_preemption(Thread& thread) {
   const bool reads = thread.number() == SYS_read || thread.number() == SYS_recvfrom;
-  if (!reads || is_starting_ || !run_.preempts || !run_.preempts(env_)) return;
-  const std::optional<std::int64_t> readings = draw_preemption(env_.random());
+  if (!reads || !startup_.is_over() || !run_.preempts || !run_.preempts(env_)) return;
+  Random random = scheduling_random(thread);
+  const std::optional<std::int64_t> readings = draw_preemption(random);
   if (!readings) return;
   clocks_.end_turn_after(*readings);
   thread.stall = preemption_time;
 }
 
+/// A wrapper that waits for its child does not count.
 bool Kernel::has_several_threads() const {
-  return std::ranges::count(threads_, false, [](const auto& thread) { return thread->exited; }) > 1;
+  return std::ranges::count_if(threads_, [](const auto& thread) {
+           const bool awaits_child = thread->ready && thread->number() == SYS_wait4;
+           return !thread->exited && !(awaits_child && thread->process->runs_shell);
+         }) > 1;
 }
 
 /// Whether another thread of the node could run before this thread's syscall.
@@ -165,7 +199,8 @@ Reply Kernel::interrupted_reply(const Thread& thread) const {
 std::optional<Reply> Kernel::answer_now(Thread& thread) {
   if (const std::optional<Reply> known = start_->known_reply(thread)) return known;
   const Syscall* const call = find_syscall(thread.number());
-  const std::optional<Reply> reply = call->now ? call->now(*this, thread) : std::nullopt;
+  std::optional<Reply> reply = call->now ? call->now(*this, thread) : std::nullopt;
+  if (reply) reply->is_lookup = thread.progress.is_lookup;
   thread.progress.must_wait = !reply;
   return reply;
 }
@@ -185,7 +220,9 @@ void Kernel::step(Thread& thread, Reply reply) {
   std::vector<Thread*> callers;
   for (;;) {
     clocks_.begin_turn();
-    consider_preemption(thread);
+    if (!reply.is_lookup) consider_preemption(thread);
+    const bool was_in_series = std::exchange(thread.history.has_looked_up, reply.is_lookup);
+    if (!reply.is_lookup || !was_in_series) ++thread.history.calls[thread.number()];
     const bool reads_clock =
         thread.number() == SYS_clock_gettime || thread.number() == SYS_gettimeofday;
     clocks_.resume_streak(reads_clock ? thread.streak : ReadingStreak{});
@@ -195,20 +232,12 @@ void Kernel::step(Thread& thread, Reply reply) {
     shared_file_calls_.after_turn();
     if (!finished_) start_->after_turn();
     if (finished_) return;
-    const bool is_in_time = clocks_.charge_call();
     const bool is_alone = callers.size() == 1 && callers.front() == &thread;
-    const bool keeps_turn =
-        is_starting_ ? is_startup_syscall(thread.number()) : is_in_time && !has_competitor(thread);
-    const bool may_continue = is_alone && !signals_ && keeps_turn && thread.stall == 0s;
+    const bool may_continue = keeps_turn(thread) && is_alone && !signals_ && thread.stall == 0s;
     const std::optional<Reply> next = may_continue ? answer_now(thread) : std::nullopt;
     if (finished_) return;
-    if (!next && std::exchange(is_starting_, false)) is_ahead_ = true;
     if (next && thread.process->is_stopped) thread.progress.reply = next;
     if (!next || thread.process->is_stopped) break;
-    if (!is_in_time) {
-      startup_turns_.push_back(clocks_.reached());
-      clocks_.run_ahead();
-    }
     reply = *next;
   }
   network_.flush();
@@ -220,6 +249,19 @@ void Kernel::step(Thread& thread, Reply reply) {
     }
   }
   wake_ready_threads();
+}
+
+/// Charges the thread for its next call, and returns whether it may make that call without
+/// yielding. A series of lookups counts as one call, because their number depends on the host.
+bool Kernel::keeps_turn(Thread& thread) {
+  ThreadHistory& history = thread.history;
+  if (!startup_.is_over()) return !has_competitor(thread);
+  const bool continues_series = !thread.exited && history.has_looked_up && may_be_lookup(thread);
+  if (continues_series && history.free_lookups < most_free_lookups) {
+    ++history.free_lookups;
+    return true;
+  }
+  return clocks_.charge_call() && !has_competitor(thread);
 }
 
 Reply Kernel::refuse(const Thread& thread, int error) {
@@ -258,7 +300,7 @@ Task<bool> Kernel::wait_until(Thread& thread, Deadline deadline) {
     thread.runs_at = clocks_.on_steady_clock(deadline);
     co_await thread.woken.wait();
     // Always yield here: the waker is still on the stack, and it may be this wait's own alarm.
-    co_await run_at(thread, env_.steady_now() + scheduling_delay(1us));
+    co_await run_at(thread, env_.steady_now() + scheduling_delay(thread, 1us));
     const bool must_not_poll = reads_signals && thread.interrupted;
     if (!must_not_poll && thread.ready()) {  // As in Linux, readiness wins over a signal.
       thread.interrupted = false;

@@ -23,6 +23,7 @@
 #include "programs/kernel/shared_file_calls.hpp"
 #include "programs/kernel/sqlite_calls.hpp"
 #include "programs/kernel/stall_detector.hpp"
+#include "programs/kernel/startup.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
 #include "programs/net/network.hpp"
@@ -71,6 +72,7 @@ class Kernel final : private sim::KernelHooks {
   Process* find_process(int node_pid) const;
   Activity activity() const;
   Start& start() { return *start_; }
+  Startup& startup() { return startup_; }
   /// Numbers the futex waits, so that waiters are woken in the order of their arrival.
   std::uint64_t next_wait() { return ++waits_; }
 
@@ -132,13 +134,15 @@ class Kernel final : private sim::KernelHooks {
   Task<void> run_thread(Thread& thread);
   Task<Reply> answer(Thread& thread);
   Task<void> run_at(Thread& thread, SteadyTime time);
-  Duration scheduling_delay(Duration if_alone);
+  Random scheduling_random(Thread& thread);
+  Duration scheduling_delay(Thread& thread, Duration if_alone);
   bool has_several_threads() const;
   void consider_preemption(Thread& thread);
   bool has_competitor(const Thread& thread) const;
   void start_thread(Thread& thread);
   std::optional<Reply> answer_now(Thread& thread);
   void step(Thread& thread, Reply reply);
+  bool keeps_turn(Thread& thread);
   std::vector<Thread*> resume_thread(Thread& thread, const Reply& reply);
   void respond(Thread& thread, const Reply& reply);
   bool exec(Thread& thread);
@@ -164,6 +168,7 @@ class Kernel final : private sim::KernelHooks {
   RefusalLog refusals_;
   Output output_;
   std::uint64_t seed_;
+  Startup startup_;
   std::uint64_t waits_ = 0;
   std::size_t calls_ = 0;
   std::size_t running_processes_ = 0;
@@ -173,11 +178,8 @@ class Kernel final : private sim::KernelHooks {
   std::function<void()> after_call_;
   bool has_woken_others_ = false;
   bool signals_ = false;
-  std::string program_;    // its first word, for an error
-  bool started_ = false;   // The first execve has succeeded.
-  bool is_starting_;       // see startup.hpp
-  bool is_ahead_ = false;  // The startup is over, and the simulation has yet to catch up.
-  std::vector<SteadyTime> startup_turns_;  // the times at which the program would have yielded
+  std::string program_;   // its first word, for an error
+  bool started_ = false;  // The first execve has succeeded.
   bool finished_ = false;
   std::string failure_;
   Signal ended_;

@@ -183,9 +183,12 @@ bool Kernel::exec(Thread& thread) {
   Process& process = *thread.process;
   const auto page_file =
       static_cast<int>(install_descriptor(thread, clocks_.page_file(), false).value);
+  const bool hands_over = startup_.hands_over_to(*this, thread);
+  if (hands_over) clocks_.rewind();
+  const int pid = hands_over ? processes_.front()->node_pid : process.node_pid;
   const Result<int> done = follow_exec(supervisor_.listener(), thread.call, process.pid,
-                                       seed_ + static_cast<std::uint64_t>(process.node_pid),
-                                       page_file, start_->is_replaying() ? stand_in_entry() : 0);
+                                       seed_ + static_cast<std::uint64_t>(pid), page_file,
+                                       start_->is_replaying() ? stand_in_entry() : 0);
   if (!done) {
     give_up(thread, "cannot be set up: " + done.error().text);
     return false;
@@ -198,6 +201,8 @@ bool Kernel::exec(Thread& thread) {
       host_path_of(files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid)));
   run_.host_files().on_executed(executable);
   start_->on_host_file(executable);
+  process.runs_shell = is_shell(executable);
+  if (hands_over) startup_.hand_over(thread);
   for (auto& other : threads_) {  // execve ends the process's other threads.
     if (other.get() == &thread || other->process != &process || other->exited) continue;
     other->exited = true;
@@ -316,11 +321,13 @@ Thread* Kernel::thread_for(const seccomp_notif& call, const PendingClone& pendin
     found->tid = tid;
     found->serial = ++threads_started_;
     found->clear_at_exit = pending_clone.clear_at_exit;
+    found->history.lineage = pending_clone.lineage;
     found->process =
         pending_clone.thread_of ? pending_clone.thread_of : add_process(tid, pending_clone.parent);
   }
   found->call = call;
   found->in_syscall = true;
+  startup_.on_call(*found);
   if (running_processes_ > run_.limits.processes) {
     give_up(*found, "exceeds the limit of " + std::to_string(run_.limits.processes) + " processes");
   }
@@ -343,6 +350,7 @@ Process* Kernel::add_process(int pid, Process* parent) {
   if (parent != nullptr) {
     process->user = parent->user;
     process->group = parent->group;
+    process->runs_shell = parent->runs_shell;
   } else if (const std::optional<Container>& container = machine_.container) {
     process->user = {container->user, container->user, container->user};
     process->group = {container->group, container->group, container->group};

@@ -11,10 +11,11 @@ namespace lockstep::programs {
 
 /// The time until a thread that can run does run. It is usually a few microseconds. Sometimes it
 /// is much longer, as if the thread had been preempted.
-inline Duration draw_scheduling_delay(Random& random) {
+inline Duration draw_scheduling_delay(Random& random, Duration longest_step) {
   constexpr std::uint32_t preemptions_per_million = 125'000;
-  if (random.chance(preemptions_per_million)) return random.scale_between(4us, 1ms);
-  return random.between(1us, 4us);
+  const Duration usual = longest_step / 5;
+  if (random.chance(preemptions_per_million)) return random.scale_between(usual, longest_step * 50);
+  return random.between(1us, usual);
 }
 
 /// A pool may get a connection back and lend it again without a syscall in between. So a preempted

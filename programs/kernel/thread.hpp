@@ -8,6 +8,7 @@
 #include <bit>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,7 @@ struct Reply {
   std::int64_t value = 0;
   int error = 0;  // an errno
   bool by_kernel = false;
+  bool is_lookup = false;  // see CallProgress::is_lookup
 };
 constexpr Reply by_kernel{0, 0, true};
 constexpr Reply failed(int error) {
@@ -52,7 +54,8 @@ struct Process {
   Start* start = nullptr;  // of the node's program
   Process* parent = nullptr;
   bool exited = false;
-  bool reaped = false;                // Its parent has waited for it.
+  bool reaped = false;  // Its parent has waited for it.
+  bool runs_shell = false;
   bool reads_signals = false;         // It has a signalfd, whose readiness only it can observe.
   std::size_t spin_instructions = 0;  // the sum of the periods of the loops that its threads left
   SteadyTime started{};
@@ -71,6 +74,7 @@ struct PendingClone {
   Process* thread_of = nullptr;  // the process of a new thread; null for a new process
   Process* parent = nullptr;
   std::uint64_t clear_at_exit = 0;
+  std::uint64_t lineage = 0;  // see ThreadHistory
 };
 
 /// What a thread waits for in a futex.
@@ -88,6 +92,10 @@ struct CallProgress {
   /// A replay can skip a call that only looks at files which no other node can change.
   enum class FileUse : std::uint8_t { other, inspects, opens_to_read };
   FileUse file_use = FileUse::other;
+  /// The call only looks at a file that no program of the run has changed. The number of such calls
+  /// depends on the host: on PATH, the depth of the checkout, the user and the age of caches.
+  bool is_lookup = false;
+  std::uint64_t scheduling_draws = 0;
   bool must_wait = false;
   bool was_previewed = false;  // by Tap::before_send
   bool must_yield = false;
@@ -95,6 +103,16 @@ struct CallProgress {
   bool was_reported = false;           // to Run::on_sqlite_call
   bool has_socket_timeout = false;     // Such a call is never restarted after a signal (signal(7)).
   std::optional<Reply> reply;          // held back while the process is stopped
+};
+
+/// What a thread has done, apart from what depends on the host. It names the thread's random
+/// delays, so that one more call of some thread leaves those of nearly all other calls unchanged.
+struct ThreadHistory {
+  std::uint64_t lineage = 0;  // a hash of its parent's, and of its place among the children
+  std::uint64_t children = 0;
+  std::map<int, std::uint64_t> calls{};  // by number; a series of lookups counts as one call
+  bool has_looked_up = false;            // in its last call
+  std::uint32_t free_lookups = 0;        // since it last waited
 };
 
 class SpinLoop;
@@ -107,6 +125,7 @@ struct Thread {
   bool in_syscall = false;  // False while it runs or waits for its vfork child.
   bool exited = false;
   CallProgress progress;
+  ThreadHistory history;
   Duration stall{};                        // before its next syscall, because it was preempted
   SteadyTime runs_at = SteadyTime::max();  // when it runs again, if that is known
   PendingClone pending_clone;

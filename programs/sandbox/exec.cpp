@@ -10,7 +10,10 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <climits>
+#include <string>
 
 #include "core/random.hpp"
 #include "programs/arch/arch.hpp"
@@ -40,6 +43,18 @@ bool map(TracedThread& process, std::uint64_t at, std::uint64_t size, int protec
                                 {at, size, static_cast<std::uint64_t>(protection),
                                  static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
                                  static_cast<std::uint64_t>(file), offset}) == at;
+}
+
+/// Node.js copies its arguments to the heap, and its random numbers change with the size of that
+/// copy. So they would depend on the path by which a wrapper names it. Unlike Python, it does not
+/// need that path.
+void drop_directory_of_node(TracedThread& process, int tid) {
+  const std::uint64_t first_argument = process.registers().stack_pointer() + 8;
+  const std::uint64_t text = process.peek(first_argument);
+  std::string path(PATH_MAX, '\0');
+  read_memory(tid, text, path.data(), path.size());
+  path.resize(std::min(path.find('\0'), path.size()));
+  if (path.ends_with("/node")) process.poke(first_argument, text + path.rfind('/') + 1);
 }
 
 bool prepare(TracedThread& process, std::uint64_t seed, int page_file) {
@@ -99,6 +114,7 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
   const bool is_new = result == 0;
   if (!is_new) process.inject_syscall(SYS_close, {static_cast<std::uint64_t>(page_file)});
   const bool prepared = !is_new || prepare(process, seed, page_file);
+  if (is_new) drop_directory_of_node(process, stopped);
   if (is_new && !hide_cycle_counter(stopped)) emulate_hardware_in_executable(process);
   if (!prepared) return fail(ErrorCode::unsupported, "cannot map the simulated clock");
   if (is_new && entry != 0) process.set_registers(process.registers().at(entry));

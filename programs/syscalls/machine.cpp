@@ -14,7 +14,8 @@ namespace lockstep::programs {
 Reply write_random_bytes(Kernel& kernel, const Thread& thread, std::uint64_t at,
                          std::uint64_t size) {
   std::string bytes(std::min<std::uint64_t>(size, 1 << 20), '\0');
-  for (char& byte : bytes) byte = static_cast<char>(kernel.env().random().next());
+  Random& random = kernel.startup().random_of(*thread.process);
+  for (char& byte : bytes) byte = static_cast<char>(random.next());
   thread.write(at, bytes.data(), bytes.size());
   return {std::ssize(bytes)};
 }

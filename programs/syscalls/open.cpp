@@ -84,6 +84,7 @@ bool waits_for_other_end(const OpenRequest& request, const Location& file) {
 /// A path through /proc or /dev/fd may lead to a file that `locate` does not find. Closing a file
 /// that the node has written may release its locks.
 void note_opening_to_read(Kernel& kernel, Thread& thread, const Location& file) {
+  note_lookup(kernel, thread, file);
   if (file.is(S_IFDIR) || (file.is(S_IFREG) && kernel.files().is_from_host(file))) {
     note_file_use(thread, file, CallProgress::FileUse::opens_to_read);
   } else if (!file.exists() && file.storage != Storage::proc && !file.path.starts_with("/dev/")) {

@@ -52,6 +52,14 @@ Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const Fil
   return failed(EROFS);
 }
 
+void note_lookup(Kernel& kernel, Thread& thread, const Location& file) {
+  // A directory's entries may change, but resolving a path visits each directory above it.
+  const bool is_on_path = file.is(S_IFDIR) && thread.number() != SYS_getdents64;
+  thread.progress.is_lookup = file.storage != Storage::shared &&
+                              (!file.exists() || is_on_path || file.storage == Storage::proc ||
+                               kernel.files().is_from_host(file));
+}
+
 void watch_creation(Kernel& kernel, Location name) {
   if (name.exists() || !name.is_writable()) return;
   kernel.after_call(

@@ -44,6 +44,9 @@ Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const Fil
 /// Records `name` as a new file if the call in progress creates it.
 void watch_creation(Kernel& kernel, Location name);
 
+/// Sets CallProgress::is_lookup for a call that reads the file, or its status.
+void note_lookup(Kernel& kernel, Thread& thread, const Location& file);
+
 /// Notes that the call only looks at the file, or only opens it for reading.
 inline void note_file_use(Thread& thread, const Location& file, CallProgress::FileUse use) {
   if (file.storage != Storage::shared) thread.progress.file_use = use;

@@ -16,6 +16,7 @@ PendingClone pending_clone_of(Thread& thread, std::uint64_t flags, std::uint64_t
   pending_clone.is_set = true;
   pending_clone.is_vfork = (flags & CLONE_VFORK) != 0;
   pending_clone.parent = thread.process;
+  pending_clone.lineage = mix64(mix64(thread.history.lineage) + ++thread.history.children);
   if ((flags & CLONE_THREAD) != 0) pending_clone.thread_of = thread.process;
   if ((flags & CLONE_CHILD_CLEARTID) != 0) pending_clone.clear_at_exit = child_tid;
   return pending_clone;

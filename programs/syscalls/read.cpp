@@ -44,6 +44,7 @@ std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Locatio
   const bool is_file = file.is(S_IFDIR) || (file.is(S_IFREG) && file.storage != Storage::other);
   if (is_file && kernel.start().reports_all_calls() && file.base.is_read_only())
     note_file_use(thread, file, CallProgress::FileUse::inspects);
+  if (is_file) note_lookup(kernel, thread, file);
   if (!file.base || is_file) return by_kernel;
   if (is_random_device(file) && thread.number() == SYS_read) {
     return write_random_bytes(kernel, thread, thread.argument(1), thread.argument(2));

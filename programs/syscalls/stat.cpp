@@ -42,6 +42,7 @@ std::optional<Reply> inspect(Kernel& kernel, Thread& thread, const FileName& nam
                              int result = -1) {
   const Location file = locate(kernel, thread, name);
   if (kernel.must_wait_to_read(thread, file)) return std::nullopt;
+  note_lookup(kernel, thread, file);
   if (file.storage == Storage::proc && is_hidden_process(kernel, file.path)) return failed(ENOENT);
   if (HostFiles& used = kernel.shared_run().host_files(); used.keeps_opened && !name.path.empty())
     used.on_looked_up(kernel.host_path_of(absolute_path(kernel, thread, name)));
@@ -148,6 +149,7 @@ std::optional<Reply> getdents64(Kernel& kernel, Thread& thread) {
   const FileName name = named_by_descriptor(thread);
   const Location directory = locate(kernel, thread, name);
   if (kernel.must_wait_to_read(thread, directory)) return std::nullopt;
+  note_lookup(kernel, thread, directory);
   note_file_use(thread, directory, CallProgress::FileUse::inspects);
   if (HostFiles& used = kernel.shared_run().host_files(); used.keeps_opened)
     used.on_listed(kernel.host_path_of(absolute_path(kernel, thread, name)));

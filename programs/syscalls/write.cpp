@@ -241,6 +241,8 @@ std::optional<Reply> write_to_local_store(Kernel& kernel, Thread& thread,
 
 std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteRequest& request,
                                   const Location& file) {
+  const bool is_output = kernel.output().stream_of(file) != Output::none;
+  if (is_output || !(file.is(S_IFIFO) || file.is(S_IFCHR))) kernel.startup().end();
   if (file.is(S_IFREG)) {
     if (kernel.must_wait_for(thread, file)) return std::nullopt;
     if (request.parts.size() == 1)
@@ -248,7 +250,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
     if (thread.progress.must_yield || is_synchronous(request, file)) return std::nullopt;
     return write_file(kernel, request, file);
   }
-  if (file.is(S_IFIFO) && kernel.output().stream_of(file) != Output::none) return std::nullopt;
+  if (is_output) return std::nullopt;
   if (file.is(S_IFSOCK)) {
     Socket* const socket = kernel.network().find(file.status.stx_ino);
     if (const std::optional<Reply> sent = send_to_address(kernel, thread, socket)) return sent;

@@ -224,8 +224,8 @@ Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
     }
     if (!one.plan.empty() && !first.plan.empty() && one.plan != first.plan) {
       return fail(ErrorCode::invalid,
-                  "the shards made different plans. They need the same version of Lockstep, and "
-                  "the same files with the same paths and modification times");
+                  "the shards made different plans. They need the same version of Lockstep, the "
+                  "same files and the same type of machine");
     }
     by_shard.emplace(one.shard, i);
   }

@@ -30,19 +30,15 @@ jobs:
       # Exit codes 1 and 2 are results, which the job `test` merges.
       - name: Test
         env:
-          OUT: lockstep-shards/${{ matrix.shard }}
+          OUT: ${{ runner.temp }}/lockstep-shards/${{ matrix.shard }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
-        run: |
-          [ "$SHARD" = 1/1 ] || set -- --shard "$SHARD"  # A shard saves no regression tests.
-          lockstep test -o "$OUT" --junit "$OUT/junit.xml" "$@" || [ $? -le 2 ]
+        run: lockstep test -o "$OUT" --junit "$OUT/junit.xml" --shard "$SHARD" || [ $? -le 2 ]
       - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: lockstep-shard-${{ matrix.shard }}
           overwrite: true
-          path: |
-            PREFIXlockstep-shards
-            PREFIXlockstep-findings
+          path: ${{ runner.temp }}/lockstep-shards
       - name: Drop the prepared data that the test did not use
         id: prepared
         if: always() && matrix.shard == 1
@@ -61,23 +57,35 @@ jobs:
     needs: shard
     if: always()
     runs-on: ubuntu-24.04
+    defaults:
+      run:
+        working-directory: DIRECTORY
     steps:
+      - uses: actions/checkout@v6
       - uses: OWNER/lockstep@vVERSION  # OWNER: the owner of Lockstep's repository
       - uses: actions/download-artifact@v7
         with:
           pattern: lockstep-shard-*
           merge-multiple: true
+          path: ${{ runner.temp }}/lockstep-shards
       - name: Merge
         env:
           SHARDS: ${{ needs.shard.result }}
         run: |
-          lockstep merge lockstep-report lockstep-shards/*
+          lockstep merge lockstep-report "$RUNNER_TEMP"/lockstep-shards/*
           [ "$SHARDS" = success ] || { echo "::error::A shard did not finish. See its log."; exit 1; }
+      # An artifact drops the common parent of its paths, so they get the layout of the checkout here.
+      - name: Collect the report and the findings
+        if: always()
+        env:
+          APPLICATION: DIRECTORY
+        run: |
+          mkdir -p "$RUNNER_TEMP/lockstep-artifact/$APPLICATION"
+          [ ! -d lockstep-report ] || cp -R lockstep-report "$RUNNER_TEMP/lockstep-artifact"
+          [ ! -d lockstep-findings ] || cp -R lockstep-findings "$RUNNER_TEMP/lockstep-artifact/$APPLICATION"
       - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: lockstep-report
           overwrite: true
-          path: |
-            lockstep-report
-            lockstep-findings
+          path: ${{ runner.temp }}/lockstep-artifact

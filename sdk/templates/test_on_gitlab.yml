@@ -22,9 +22,8 @@ lockstep-shard:
   script:
     # Exit codes 1 and 2 are results, which the job `lockstep` merges.
     - |
-      out=lockstep-shards/${CI_NODE_INDEX:-1} code=0 shard=
-      [ "$CI_NODE_TOTAL" = 1 ] || shard=$CI_NODE_INDEX/$CI_NODE_TOTAL  # A shard saves no regression tests.
-      lockstep test -o "$out" --junit "$out/junit.xml" ${shard:+--shard "$shard"} || code=$?
+      out=lockstep-shards/${CI_NODE_INDEX:-1} code=0
+      lockstep test -o "$out" --junit "$out/junit.xml" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" || code=$?
       find ~/.cache/lockstep/prepared -mindepth 2 -maxdepth 2 -type d ! -newer ~/lockstep-start -exec rm -rf {} +
       tar -cf "$CI_PROJECT_DIR/lockstep-prepared.tar" -C ~/.cache/lockstep prepared
       [ "$code" -le 2 ] || exit "$code"
@@ -37,7 +36,6 @@ lockstep-shard:
     when: always
     paths:
       - PREFIXlockstep-shards
-      - PREFIXlockstep-findings
     reports:
       junit: PREFIXlockstep-shards/*/junit.xml
 

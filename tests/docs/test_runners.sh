@@ -1,6 +1,7 @@
 #!/bin/sh
 # test_runners.sh LOCKSTEP RUNNER: the manual's test for pytest, jest or go fails on a bug, shows it,
-# and passes once the lock is fixed. Exits with 77 if the runner is not installed.
+# passes once the lock is fixed, and fails when the bug returns.
+# Exits with 77 if the runner is not installed.
 set -eu
 PATH=$(dirname "$1"):$PATH
 work=$(mktemp -d)
@@ -15,7 +16,7 @@ case $2 in
     npm install --silent --no-audit --no-fund --ignore-scripts jest@29
     set -- node_modules/.bin/jest
     ;;
-  go) printf 'module locks\n' >go.mod && set -- go test -count=1 ;;
+  go) printf 'module locks\n' >go.mod && set -- go test ./... ;;
 esac
 command -v "$1" >/dev/null || exit 77
 
@@ -25,3 +26,5 @@ cat output
 grep -q 'a lock that it did not own' output
 sed -i s/redis-setpx-del/redis-setpx/ lockstep.toml
 "$@"
+sed -i s/redis-setpx/redis-setpx-del/ lockstep.toml
+if "$@"; then echo "the pass came from a cache" && exit 1; fi

@@ -49,6 +49,17 @@ std::vector<Scenario> at_todays_statements(const Outcome& outcome) {
   return moved;
 }
 
+/// The programs get the same random bytes, start times and faults. The delays of their threads and
+/// messages are 2%, 4% and so on shorter or longer, as they may be on another machine.
+Scenario with_nearby_timing(Scenario scenario, std::uint64_t number) {
+  const auto step = static_cast<std::int64_t>(number + number % 2);
+  const std::int64_t percent = 100 + (number % 2 == 0 ? step : -step);
+  scenario.step_max = std::max<Duration>(scenario.step_max * percent / 100, 1us);
+  scenario.network.latency_max =
+      std::max(scenario.network.latency_max * percent / 100, scenario.network.latency_min);
+  return scenario;
+}
+
 }  // namespace
 
 NarrowedPlan::NarrowedPlan(std::unique_ptr<Plan> whole, FaultSelection selection,
@@ -75,7 +86,8 @@ std::vector<Trial> NarrowedPlan::follow_up(const Trial& trial, const TrialRun& r
   result.was_hit |= is_conclusive && had_all_faults(run.outcome);
   const std::optional<Symptom> symptom = classify(run.outcome, trial, type());
   if (symptom && symptom->kind != FindingKind::note) result.symptom = symptom;
-  const std::uint64_t seeds = saved_.at(*trial.saved).seeds;
+  const SavedTrial& saved = saved_.at(*trial.saved);
+  const std::uint64_t seeds = saved.seeds;
   if (++result.runs == 1 && seeds > 1) {
     result.untried = at_todays_statements(run.outcome);
     result.was_moved = !result.untried.empty() || is_directed(trial.scenario);
@@ -89,7 +101,12 @@ std::vector<Trial> NarrowedPlan::follow_up(const Trial& trial, const TrialRun& r
   }
   // A point that two runs did not reach is gone, and waiting for it takes long.
   const bool is_gone = result.runs >= 2 && !result.was_hit;
-  if (result.runs >= seeds || !is_conclusive || is_gone || is_directed(trial.scenario)) return {};
+  if (result.nearby_runs < (is_gone ? saved.nearby_runs / 4 : saved.nearby_runs) && is_conclusive) {
+    next.scenario = with_nearby_timing(saved.scenario, ++result.nearby_runs);
+    return {next};
+  }
+  const bool has_tried_all = result.runs - result.nearby_runs >= seeds;
+  if (has_tried_all || !is_conclusive || is_gone || is_directed(trial.scenario)) return {};
   ++next.scenario.seed;
   return {next};
 }

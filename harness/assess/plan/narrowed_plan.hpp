@@ -14,12 +14,16 @@ namespace lockstep::assess {
 /// An edit changes the timing, so a race that is still there may need another seed.
 constexpr std::uint64_t seeds_per_saved_finding = 8;
 
+/// If nothing was edited, the bug is still there. It gets this many nearby runs, and as many seeds.
+constexpr std::uint64_t runs_for_unchanged_finding = 32;
+
 struct SavedTrial {
   Scenario scenario;
   /// Those of the trial that found it. If there are none, they are derived from its faults.
   std::vector<Condition> conditions{};
   bool reports_risks = true;
-  std::uint64_t seeds = 1;  // It is repeated with this many until it fails.
+  std::uint64_t seeds = 1;        // It is repeated with this many until it fails.
+  std::uint64_t nearby_runs = 0;  // These come first. They have its seed, but another timing.
 };
 
 struct SavedResult {
@@ -29,6 +33,7 @@ struct SavedResult {
   bool was_hit = false;      // Such a run had all of its faults.
   bool was_moved = false;    // to other statements
   std::vector<Scenario> untried{};
+  std::uint64_t nearby_runs = 0;  // among `runs`
 };
 
 class NarrowedPlan final : public Plan {

@@ -2,6 +2,7 @@
 // them.
 #include <cstdlib>
 
+#include "cli/input/finding_files.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -125,13 +126,61 @@ TEST_F(SavedFindings, SLOW_OfAProjectUseItsFileFromAnyDirectory) {
   EXPECT_NE(run_json({"test", "first/lockstep-findings/deadlock"}).at("status"), "bug");
 }
 
-TEST_F(SavedFindings, SLOW_ThatAreUnreadableCauseAWarningAndAreKept) {
+TEST_F(SavedFindings, SLOW_ThatAreUnreadableAreNamedAndKept) {
   fs::create_directories("lockstep-findings/deadlock");
   file("first/lockstep-findings/deadlock/finding.json", "<<<<<<< HEAD");
   const nlohmann::json result = test_crashes();
-  EXPECT_THAT(result.at("warnings").dump(), HasSubstr("lockstep-findings/deadlock was not tried"));
+  EXPECT_THAT(result.at("gaps").dump(), HasSubstr("lockstep-findings/deadlock was not tested"));
   EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock", "deadlock-2"));
   EXPECT_EQ(lockstep_with({"test", "lockstep-findings/deadlock"}).code, ExitCode::bad_file);
+}
+
+TEST_F(SavedFindings, SLOW_ThatAreDamagedForbidAPass) {
+  file("first/worker.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
+  const auto status = [] { return run_json({"test", "./worker.py", "-f", "none"}).at("status"); };
+  ASSERT_EQ(status(), "pass");
+  fs::create_directories("lockstep-findings/deadlock");
+  file("first/lockstep-findings/deadlock/scenario.toml", "<<<<<<< HEAD");
+  EXPECT_EQ(status(), "unknown");
+  file("first/lockstep-findings/deadlock/finding.json",
+       finding_json({.id = "deadlock", .is_bug = true, .target = "python3 worker.py"}));
+  EXPECT_EQ(status(), "unknown");
+}
+
+TEST_F(SavedFindings, SLOW_RunWithAnySpellingFromAnyDirectoryAndWithAnyFaults) {
+  ASSERT_EQ(test_crashes().at("status"), "bug");
+  EXPECT_EQ(run_json({"test", "python3 -S worker.py", "-f", "none"}).at("status"), "bug");
+  fs::current_path(path(""));
+  EXPECT_EQ(run_json({"test", "first/worker.py", "-f", "none"}).at("status"), "bug");
+  EXPECT_THAT(names(""), ElementsAre("first"));
+}
+
+TEST_F(SavedFindings, SLOW_ThatPassInAnUnchangedProjectAreSearchedForAndGiveUnknown) {
+  file("first/worker.py", worker_that_acquires_by("call(open('../outside').read()) and "
+                                                  "call('PEXPIRE job 4000')"));
+  file("outside", "SETNX job 1");
+  ASSERT_EQ(test_crashes().at("status"), "bug");
+  file("outside", "SET job 1 NX PX 4000");
+  const nlohmann::json lapsed = run_json({"test", "./worker.py", "-f", "none"});
+  EXPECT_EQ(lapsed.at("status"), "unknown");
+  EXPECT_GT(lapsed.at("runs"), 8);
+  EXPECT_EQ(run_json({"test", "lockstep-findings"}).at("status"), "unknown");
+  file("first/worker.py", content("worker.py") + "# The fix is outside.\n");
+  EXPECT_EQ(run_json({"test", "./worker.py", "-f", "none"}).at("status"), "pass");
+}
+
+TEST_F(SavedFindings, SLOW_OfShardsAreSavedOnceByTheMerge) {
+  for (const std::string shard : {"1", "2"}) {
+    lockstep_with({"test", "./worker.py", "--quick", "--faults", "client-crash", "--shard",
+                   shard + "/2", "-o", "../shard-" + shard});
+  }
+  EXPECT_THAT(names("first"), ElementsAre("worker.py"));
+  for (int merges = 0; merges < 2; ++merges) {
+    const nlohmann::json merged = run_json({"merge", "../all", "../shard-1", "../shard-2"});
+    EXPECT_EQ(merged.at("findings").at(0).at("saved"), "lockstep-findings/deadlock");
+    EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
+  }
+  EXPECT_EQ(lockstep_with({"test", "lockstep-findings"}).code, ExitCode::violation);
 }
 
 TEST_F(SavedFindings, SLOW_AreNotSavedForABuiltInLockOrIfTheUserDeclines) {

@@ -1,5 +1,8 @@
 #include <cstdlib>
 
+#include <yaml-cpp/yaml.h>
+
+#include "formats/text/shell_word.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -40,7 +43,27 @@ TEST_F(InitCommand, PutsTheWorkflowAtTheRootAndInstallsWhatTheApplicationNeeds) 
               AllOf(HasSubstr("gunicorn app:app"), HasSubstr("init = \"schema.sql\"")));
   EXPECT_THAT(content(".github/workflows/lockstep.yml"),
               AllOf(HasSubstr("working-directory: \"my api\""), HasSubstr("install -y postgresql"),
-                    HasSubstr("-r requirements.txt"), HasSubstr("my api/lockstep-findings")));
+                    HasSubstr("-r requirements.txt"), HasSubstr("APPLICATION: \"my api\"")));
+}
+
+TEST_F(InitCommand, KeepsTheNameOfADirectoryAsTextInBothWorkflows) {
+  const std::map<std::string, std::string> patterns{{"[beta] shop", "[[]beta] shop"},
+                                                    {"@acme", "@acme"},
+                                                    {"a: b #2", "a: b #2"},
+                                                    {"$it's", "[$]it's"}};
+  for (const auto& [name, pattern] : patterns) {
+    fs::create_directory(path(name));
+    file(name + "/Procfile", "web: gunicorn app:app\n");
+    lockstep_with({"init", name, "--ci", "gitlab"});
+    const YAML::Node job = YAML::Load(content(".gitlab-ci.yml"))["lockstep"];
+    EXPECT_EQ(job["artifacts"]["paths"][1].as<std::string>(), pattern + "/lockstep-findings");
+    EXPECT_EQ(job["before_script"][2].as<std::string>(), "cd " + shell_path(name));
+    lockstep_with({"init", name, "--ci", "github"});
+    const YAML::Node jobs = YAML::Load(content(".github/workflows/lockstep.yml"))["jobs"];
+    EXPECT_EQ(jobs["test"]["defaults"]["run"]["working-directory"].as<std::string>(), name);
+    fs::remove(".gitlab-ci.yml");
+    fs::remove_all(".github");
+  }
 }
 
 TEST_F(InitCommand, KeepsExistingFilesAndFollowsTheRepositorysCiSystem) {

@@ -105,7 +105,8 @@ class ScriptCase(ProjectCase):
     def shell(self, script, **variables):
         checkout = self.top / "checkout"
         checkout.mkdir(exist_ok=True)
-        places = {"GITHUB_WORKSPACE": str(checkout), "CI_PROJECT_DIR": str(checkout)}
+        places = {"GITHUB_WORKSPACE": str(checkout), "CI_PROJECT_DIR": str(checkout),
+                  "RUNNER_TEMP": str(checkout)}
         return subprocess.run(["bash", "-ec", script], cwd=checkout, capture_output=True,
                               env=self.variables | places | variables).returncode
 
@@ -155,10 +156,26 @@ class Shards(ScriptCase):
         self.shard(text, 1, 1)
         self.assertEqual(self.shell(command_with("lockstep merge", text), SHARDS="failure"), 1)
 
-    def test_a_single_runner_gets_no_shard_option_so_that_it_saves_findings(self):
-        self.mock("lockstep", '[[ $* != *--shard* ]] || exit 64')
-        for text in self.texts.values():
-            self.assertEqual(self.shard(text, 1, 1), 0)
+    def test_the_merge_saves_the_findings(self):
+        self.choose("redis-setpx-del --findings lockstep-findings")
+        for system, text in self.texts.items():
+            with self.subTest(system):
+                shutil.rmtree(self.top / "checkout")
+                self.shard(text, 1, 1)
+                self.assertEqual(self.shell("test -e lockstep-findings"), 1)
+                self.shell(command_with("lockstep merge", text), SHARDS="success")
+                self.assertEqual(self.shell("ls lockstep-findings/*/finding.json"), 0)
+
+    def test_githubs_artifact_has_the_findings_in_the_directory_of_the_application(self):
+        self.write("checkout/apps/[a] shop/lockstep-findings/deadlock/finding.json", "")
+        self.write("checkout/apps/[a] shop/lockstep-report/index.html", "")
+        text = self.texts["github"]
+        self.shell("cd apps/*\n" + command_with("cp -R", text), APPLICATION="apps/[a] shop")
+        self.assertTrue(text.endswith("path: ${{ runner.temp }}/lockstep-artifact\n"))
+        artifact = self.top / "checkout/lockstep-artifact"
+        self.assertEqual({str(file.relative_to(artifact)) for file in artifact.rglob("*.*")},
+                         {"apps/[a] shop/lockstep-findings/deadlock/finding.json",
+                          "lockstep-report/index.html"})
 
 
 class Cache(ScriptCase):
