@@ -20,6 +20,13 @@ constexpr int most_removals = 6;
 constexpr std::size_t requests_of_short_load = 8;
 constexpr Duration time_for_rival = 1s;
 
+/// The stores are read after each unit, so the cost of an order can grow with the square of its
+/// length. A failure that needs more units is shrunk as a busy run.
+Order with_first_units(Order order) {
+  order.units.resize(std::min(order.units.size(), most_units_in_shrinking));
+  return order;
+}
+
 class LoadShrinker {
  public:
   LoadShrinker(const Outcome& busy, const ShrinkingOptions& options, Experiments& runs)
@@ -29,7 +36,7 @@ class LoadShrinker {
         faults_(busy.scenario.faults),
         check_(same_invariant_as(busy)),
         setup_(directed_setup(busy)),
-        serial_(serial_order_of(busy, runs, options.longest_stop)) {}
+        serial_(with_first_units(serial_order_of(busy, runs, options.longest_stop))) {}
 
   std::optional<Scenario> shrink() const {
     const bool are_at_points =

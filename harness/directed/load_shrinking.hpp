@@ -8,6 +8,9 @@
 
 namespace lockstep::directed {
 
+/// No order that `shrink_load` tries has more units, however long the busy run is.
+constexpr std::size_t most_units_in_shrinking = 400;
+
 struct ShrinkingOptions {
   Duration longest_stop{};  // that no lease or timeout notices
   /// The failure is excused by its faults, so no search without them is worthwhile.

@@ -9,10 +9,12 @@
 
 namespace lockstep::directed {
 
-/// Several threads may use it at once, if they may use its source.
+/// Several threads may use it at once, if they may use its source. If the outcomes need more than
+/// about `most_bytes`, it forgets those that were unused for longest.
 class RememberedRuns final : public Experiments {
  public:
-  explicit RememberedRuns(Experiments& source) : source_(source) {}
+  explicit RememberedRuns(Experiments& source, std::size_t most_bytes = std::size_t{64} << 20U)
+      : source_(source), most_bytes_(most_bytes) {}
 
   Outcome run_one(const Scenario& scenario) override;
   std::unique_ptr<Experiments> start_batch() override { return source_.start_batch(); }
@@ -23,9 +25,16 @@ class RememberedRuns final : public Experiments {
   std::uint64_t made_runs() const;
 
  private:
+  struct Known {
+    Outcome outcome;
+    std::size_t bytes = 0;
+  };
+
   Experiments& source_;
+  const std::size_t most_bytes_;
   mutable std::mutex mutex_;
-  std::list<Outcome> known_;
+  std::list<Known> known_;  // in the order of their last use
+  std::size_t bytes_ = 0;
   std::uint64_t made_runs_ = 0;
 };
 

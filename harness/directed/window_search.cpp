@@ -142,9 +142,12 @@ std::optional<Experiment> serial_failure(const Outcome& failed, const DamageChec
 
 std::vector<DataDifference> differences_from(const Outcome& control, const Outcome& failed,
                                              Experiments& runs) {
+  // Pairing the items takes quadratic time, and a report shows only a few of them.
+  constexpr std::size_t most_items = 20'000;
   const UnitLog& expected = unit_log_of(control);
   const UnitLog& actual = unit_log_of(failed);
-  if (!expected.data_error.empty() || !actual.data_error.empty() || actual.requests.empty())
+  if (!expected.data_error.empty() || !actual.data_error.empty() || actual.requests.empty() ||
+      std::max(expected.data.size(), actual.data.size()) > most_items)
     return {};
   const Outcome again = runs.run_one(with_other_timing(control.scenario));
   if (!unit_log_of(again).data_error.empty()) return {};

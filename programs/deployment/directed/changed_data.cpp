@@ -45,14 +45,14 @@ void ChangedData::describe(UnitLog& log) const {
   log.schema = schema_;
 }
 
-Task<Result<void>> ChangedData::begin(Env& env) {
+Task<Result<void>> ChangedData::begin(Env& env, bool will_undo) {
   for (Store& store : stores_) {
-    const Result<void> done = co_await store.watched->begin(env, *schema_);
+    const Result<void> done = co_await store.watched->begin(env, *schema_, will_undo);
     if (!done) co_return done;
   }
-  const Result<DataItems> items = co_await end_phase(env);
+  const Result<PhaseChanges> phase = co_await end_phase(env, Audit::none);
   accept_state();
-  co_return items ? Result<void>() : fail(items.error());
+  co_return phase ? Result<void>() : fail(phase.error());
 }
 
 void ChangedData::accept_state() {
@@ -104,19 +104,32 @@ void ChangedData::add_calls_to_stubs(DataItems& items) {
   }
 }
 
-Task<Result<DataItems>> ChangedData::end_phase(Env& env) {
+Task<Result<PhaseChanges>> ChangedData::end_phase(Env& env, Audit audit) {
+  // The requests are collected afterward, so they include any that a timer sends meanwhile.
+  for (Store& store : stores_) {
+    const Result<void> begun = co_await store.watched->begin_audit(env, audit);
+    if (!begun) co_return fail(begun.error());
+  }
   for (const Event* request : std::exchange(unanswered_, {})) note_request(*request);
   for (; next_event_ < log_.events.size(); ++next_event_) note_request(log_.events[next_event_]);
-  DataItems all;
+  PhaseChanges phase;
   for (Store& store : stores_) {
     const Requests requests = std::exchange(store.requests, {});
-    Result<DataItems> items = co_await store.watched->end_phase(env, requests, unwatched_);
-    if (!items) co_return items;
-    std::ranges::move(*items, std::back_inserter(all));
+    const Result<void> ended = co_await store.watched->end_phase(env, requests, phase);
+    if (!ended) co_return fail(ended.error());
   }
-  has_lasting_change_ |= !unwatched_.empty();
-  add_calls_to_stubs(all);
-  co_return all;
+  unwatched_.insert(phase.unwatched.begin(), phase.unwatched.end());
+  unexplained_.insert(phase.unexplained.begin(), phase.unexplained.end());
+  has_lasting_change_ |= phase.is_lasting || !unwatched_.empty() || !unexplained_.empty();
+  add_calls_to_stubs(phase.items);
+  co_return phase;
+}
+
+DataItems ChangedData::keys_changed_after(std::size_t phases) const {
+  DataItems items;
+  for (const Store& store : stores_)
+    std::ranges::move(store.watched->keys_changed_after(phases), std::back_inserter(items));
+  return items;
 }
 
 Task<Result<void>> ChangedData::keep_first_phases(Env& env, std::size_t count) {

@@ -18,9 +18,10 @@ class ChangedData {
               const EventLog& log, HttpStubs& stubs);
 
   /// Also ends the first phase, which is empty.
-  Task<Result<void>> begin(Env& env);
-  /// The rows, the keys and the calls to stubs since the phase before.
-  Task<Result<DataItems>> end_phase(Env& env);
+  Task<Result<void>> begin(Env& env, bool will_undo);
+  /// Its items are the rows and the calls to stubs since the phase before.
+  Task<Result<PhaseChanges>> end_phase(Env& env, Audit audit);
+  DataItems keys_changed_after(std::size_t phases) const;
   std::size_t phases() const { return calls_.size(); }
   Task<Result<void>> keep_first_phases(Env& env, std::size_t count);
   Task<Result<void>> skip_ids(Env& env, Order order);
@@ -31,6 +32,8 @@ class ChangedData {
   /// Whether a phase since the last `accept_state` has changed something that cannot be undone.
   bool has_lasting_change() const { return has_lasting_change_; }
   void accept_state();
+  /// See PhaseChanges::unexplained. It covers all audits so far.
+  const std::set<std::string>& unexplained() const { return unexplained_; }
   /// Sets UnitLog::is_read, UnitLog::unwatched and UnitLog::schema.
   void describe(UnitLog& log) const;
 
@@ -56,6 +59,7 @@ class ChangedData {
   std::vector<std::map<std::string, std::size_t>> calls_;  // to each stub, after each phase
   std::set<Words> collections_;                            // each with its service and database
   std::set<std::string> unwatched_;
+  std::set<std::string> unexplained_;
   bool has_lasting_change_ = false;
 };
 

@@ -1,6 +1,8 @@
 // The part of DeploymentCluster that follows orders.
 #include <algorithm>
 
+#include "core/program_settings.hpp"
+#include "core/store_audit.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/directed/checked_order.hpp"
 #include "programs/deployment/services/preparation.hpp"
@@ -31,14 +33,16 @@ bool DeploymentCluster::run_experiment(Outcome& experiment) {
   if (!parts_ || !parts_->orders) return false;
   const Result<Order> order =
       checked_order(experiment.scenario.lock_settings, parts_->deployment, host().clients);
+  const bool is_audit = has_flag(experiment.scenario.lock_settings, audit_setting);
   // Only a fresh run checks an invariant while the units run.
   const bool needs_monitor =
-      order && !order->late_work &&
+      order && !is_audit && !order->late_work &&
       std::ranges::any_of(parts_->deployment.invariants,
                           [](const Invariant& one) { return one.every > 0s; });
   if (!order || needs_monitor) return false;
   slow_run_watch().on_resumed();
-  if (parts_->orders->is_idle()) parts_->orders->submit(*order);
+  if (parts_->orders->is_idle())
+    is_audit ? parts_->orders->submit_audit(*order) : parts_->orders->submit(*order);
   if (!run_while([this] { return is_starting(); }, longest_start) || is_starting()) return false;
   run_while([this] { return !parts_->orders->is_idle(); },
             experiment.scenario.duration + time_for_unit * std::ssize(order->units));

@@ -16,6 +16,13 @@ Task<void> pass_prepared_times(Env& env, Duration length_of_preparation) {
   if (length_of_preparation > 0s && rest > 0s) co_await env.sleep_for(rest);
 }
 
+std::set<std::string> names_in(const PhaseChanges& changes) {
+  std::set<std::string> names;
+  for (const DataItem& item : changes.items) names.insert(protocols::to_lower(item.object));
+  for (const std::string& key : changes.keys) names.insert(protocols::to_lower(key));
+  return names;
+}
+
 }  // namespace
 
 OrderRunner::OrderRunner(Parts parts, Order first)
@@ -33,7 +40,11 @@ Task<void> OrderRunner::run(Env& env) {
   if (next_->late_work) co_await pass_prepared_times(env, parts_.length_of_preparation);
   do {
     while (!next_) co_await env.sleep_for(5ms);
-    co_await follow(env, data);
+    if (std::exchange(is_audit_, false)) {
+      co_await audit_stores(env, data);
+    } else {
+      co_await follow(env, data);
+    }
     next_.reset();
   } while (parts_.host.is_live);
 }
@@ -59,6 +70,17 @@ Task<void> OrderRunner::follow(Env& env, ChangedData& data) {
   parts_.load.end_orders();
   while (!conductor_.is_finishing()) co_await conductor_.tick(env);
   if (!reads_early) co_await read_data(env, data);
+}
+
+Task<void> OrderRunner::audit_stores(Env& env, ChangedData& data) {
+  conductor_.start(*next_, {});
+  conductor_.end_order();
+  (void)co_await end_phase(env, data, Audit::required);
+  UnitLog& log = conductor_.log();
+  log.read_at = static_cast<sim::Node&>(env).world().now();
+  log.unwatched = data.unexplained();
+  log.data_error = error_;
+  can_undo_ = error_.empty() && !data.has_lasting_change();
 }
 
 void OrderRunner::note(const Result<void>& result) {
@@ -104,7 +126,7 @@ Task<void> OrderRunner::prepare(Env& env, ChangedData& data) {
     co_await env.sleep_for(20ms + *late_work_of_marks_);
   }
   if (is_first) {
-    const Result<void> watching = co_await data.begin(env);
+    const Result<void> watching = co_await data.begin(env, parts_.host.is_live);
     note(watching);
   } else if (has_setup) {
     (void)co_await end_phase(env, data);
@@ -116,26 +138,28 @@ Task<void> OrderRunner::prepare(Env& env, ChangedData& data) {
   conductor_.start(*next_, std::move(done));
   data.describe(conductor_.log());
   changed_.clear();
-  for (std::size_t unit = 0; unit < marks_.size(); ++unit) add_result(unit, marks_[unit].items);
+  for (std::size_t unit = 0; unit < marks_.size(); ++unit) add_result(unit, marks_[unit].changes);
 }
 
-void OrderRunner::add_result(std::size_t unit, const DataItems& items) {
-  for (const DataItem& item : items) changed_.insert(protocols::to_lower(item.object));
+void OrderRunner::add_result(std::size_t unit, const PhaseChanges& changes) {
+  changed_.merge(names_in(changes));
+  const DataItems& items = changes.items;
   DataItems& all = conductor_.log().data;
   if (unit >= next_->compared_from) all.insert(all.end(), items.begin(), items.end());
 }
 
-Task<DataItems> OrderRunner::end_phase(Env& env, ChangedData& data) {
-  if (!error_.empty()) co_return DataItems();
-  Result<DataItems> items = co_await data.end_phase(env);
-  if (!items) error_ = items.error().text;
-  co_return std::move(items).value_or(DataItems());
+Task<PhaseChanges> OrderRunner::end_phase(Env& env, ChangedData& data, Audit audit) {
+  if (!error_.empty()) co_return PhaseChanges();
+  Result<PhaseChanges> changes = co_await data.end_phase(env, audit);
+  if (!changes) error_ = changes.error().text;
+  co_return std::move(changes).value_or(PhaseChanges());
 }
 
 /// With faults, a server may be down between two units, so all of them are one phase.
 Task<void> OrderRunner::run_units(Env& env, ChangedData& data) {
   const Order& order = *next_;
   compared_since_ = env.wall_now();
+  uncompared_phases_ = first_phases_ + std::min(order.compared_from, marks_.size());
   for (std::size_t unit = marks_.size(); unit < order.units.size() && !conductor_.is_finishing();) {
     if (unit == order.compared_from) compared_since_ = env.wall_now();
     if (unit == order.compared_from && order.skipped_ids > 0 && error_.empty()) {
@@ -143,19 +167,18 @@ Task<void> OrderRunner::run_units(Env& env, ChangedData& data) {
       note(skipped);
     }
     const std::size_t next = co_await conductor_.run_unit(env, unit, data);
-    DataItems items;
-    if (parts_.host.scenario.faults.empty()) items = co_await end_phase(env, data);
+    PhaseChanges changes;
+    if (parts_.host.scenario.faults.empty()) changes = co_await end_phase(env, data);
+    if (unit < order.compared_from) uncompared_phases_ = data.phases();
     UnitRun& run = conductor_.log().units[unit];
-    for (const DataItem& item : items) {
-      if (next == unit + 1) run.changed.insert(protocols::to_lower(item.object));
-    }
+    if (next == unit + 1) run.changed = names_in(changes);
     for (std::size_t one = unit; one < next; ++one)
-      std::ranges::move(conductor_.responses_of(one), std::back_inserter(items));
-    add_result(unit, items);
+      std::ranges::move(conductor_.responses_of(one), std::back_inserter(changes.items));
+    add_result(unit, changes);
     const bool is_plain = (!order.has_stop() || unit < order.stopped) && order.gap == 0s &&
                           (order.skipped_ids == 0 || unit < order.compared_from);
     if (parts_.host.is_live && is_plain && marks_.size() == unit) {
-      marks_.push_back({run, std::move(items), parts_.load.sent_units()});
+      marks_.push_back({run, std::move(changes), parts_.load.sent_units()});
       marks_.back().run.visits = marks_.back().run.events = {};
     }
     unit = next;
@@ -165,10 +188,14 @@ Task<void> OrderRunner::run_units(Env& env, ChangedData& data) {
 
 Task<void> OrderRunner::read_data(Env& env, ChangedData& data) {
   conductor_.log().read_at = static_cast<sim::Node&>(env).world().now();
-  const DataItems rest = co_await end_phase(env, data);
+  // A live run is audited when it ends. A fault may make a server lose data by design.
+  Audit audit = parts_.host.is_live ? Audit::if_cheap : Audit::required;
+  if (!parts_.host.scenario.faults.empty()) audit = Audit::none;
+  PhaseChanges rest = co_await end_phase(env, data, audit);
+  std::ranges::move(data.keys_changed_after(uncompared_phases_), std::back_inserter(rest.items));
   add_result(next_->units.size(), rest);
   const Result<DataItems> documents = co_await data.read_documents(env);
-  if (documents) add_result(next_->units.size(), *documents);
+  if (documents) add_result(next_->units.size(), {*documents});
   if (!documents) note(fail(documents.error()));
   for (DataItem& item : conductor_.log().data) {
     for (auto& [name, value] : item.fields)

@@ -45,6 +45,24 @@ TEST_F(Remembering, DiscardsARunThatWasCancelled) {
   EXPECT_THAT(made, ElementsAre(1, 1));
 }
 
+TEST(RememberedRuns, ForgetsTheLeastRecentlyUsedRunsIfTheyNeedTooMuchMemory) {
+  tests::FakeApplication app([](tests::FakeRequest& request) {
+    request.increment("sum");
+    return 200;
+  });
+  RememberedRuns runs(app, 1);
+  const auto run_seeds = [&](std::initializer_list<std::uint64_t> seeds) {
+    for (const std::uint64_t seed : seeds) {
+      Scenario scenario = tests::FakeApplication::scenario();
+      scenario.seed = seed;
+      runs.run_one(scenario);
+    }
+    return runs.made_runs();
+  };
+  EXPECT_EQ(run_seeds({1, 2, 3, 4, 1, 5, 1}), 5U);
+  EXPECT_EQ(run_seeds({2}), 6U);
+}
+
 TEST(SearchInBatch, IsRepeatedWithFreshRunsUnlessItsResultIsConfirmed) {
   tests::FakeApplication app([](tests::FakeRequest&) { return 200; });
   app.has_batches = true;

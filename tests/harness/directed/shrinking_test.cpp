@@ -61,6 +61,19 @@ TEST(LoadShrinking, ALostUpdateNeedsTwoRequests) {
   EXPECT_EQ(reports::diagnose(outcome).value().anomaly, "lost-update");
 }
 
+TEST(LoadShrinking, ItsOrdersDoNotGrowWithTheBusyRun) {
+  FakeApplication app = counter_with([](FakeRequest& request) {
+    request.add_one("sum");
+    return 200;
+  });
+  app.requests = most_units_in_shrinking + 50;
+  const Outcome outcome = explained(app.busy_run_with_overlap("SET sum"), app);
+  EXPECT_EQ(order_in(outcome.scenario).units.size(), 2U);
+  std::size_t longest = 0;
+  for (const Scenario& run : app.runs) longest = std::max(longest, order_in(run).units.size());
+  EXPECT_EQ(longest, most_units_in_shrinking);
+}
+
 TEST(LoadShrinking, ARaceForTheLastItemKeepsTheRequestsBeforeIt) {
   FakeApplication app([](FakeRequest& request) {
     if (request.get("sold") >= 3) return 409;

@@ -1,15 +1,12 @@
 // Undoing the data between the orders of one simulation.
 #include "harness/live_run.hpp"
 
-#include <fmt/core.h>
-
 #include <filesystem>
+#include <regex>
 
-#include "harness/directed/data_comparison.hpp"
 #include "harness/directed/fresh_runs.hpp"
 #include "harness/directed/orders.hpp"
-#include "tests/programs/deployment/deployments.hpp"
-#include "tests/programs/deployment/web_server.hpp"
+#include "tests/programs/deployment/orders_on_stores.hpp"
 
 namespace lockstep {
 namespace {
@@ -17,31 +14,15 @@ namespace {
 using testing::HasSubstr;
 
 /// Request 1 changes data. Request 2 copies all data to the key `state`, where a result shows it.
-class Undoing : public Deployments {
+class Undoing : public OrdersOnStores {
  protected:
-  void start(const std::string& services, const std::string& handler, const std::string& url = "") {
-    const std::string target = deploy(
-        "cache = \"redis\"\n" + services, web_server(handler),
-        "env.DATABASE_URL = \"" + url + "\"\nready.port = 8000\n[[load]]\npost = \"/{n}\"\n");
-    scenario_ = deployment::scenario_of({content(target), path("app")}, "app");
-    fill_defaults(scenario_);
-    scenario_.duration = 5min;
-  }
-
   std::string changes_by(const std::vector<std::size_t>& requests) {
-    Order order{.late_work = 0s};
-    for (const std::size_t request : requests) order.units.push_back({"app-1", request, 1, 1});
-    const Scenario scenario = with_order(scenario_, order);
+    const Scenario scenario = with_requests(requests);
     if (!live_) live_.emplace(scenario, 0);
     const Outcome outcome = live_->follow(scenario).value_or(Outcome());
     EXPECT_TRUE(live_->can_go_on()) << directed::unit_log_of(outcome).data_error;
-    std::string text;
-    for (const DataItem& item :
-         directed::DataFilter().changes_in(directed::unit_log_of(outcome).data)) {
-      text += "\n" + item.object + (item.count > 0 ? " +" : " -");
-      for (const auto& [name, value] : item.fields) text += fmt::format(" {}={}", name, value);
-    }
-    return text;
+    // An undo gives a key its time back.
+    return std::regex_replace(text_of_changes(outcome), std::regex(R"(expires=\d+)"), "expires");
   }
 
   /// Returns the changes of request 1.
@@ -57,7 +38,6 @@ class Undoing : public Deployments {
   }
 
  private:
-  Scenario scenario_;
   std::optional<LiveRun> live_;
 };
 
@@ -77,7 +57,7 @@ def handle(n):
     r.set('state', repr([r.get('s'), r.lrange('l', 0, -1), r.smembers('set'), r.hgetall('h'),
       r.get('unnamed'), r.zrange('z', 0, -1, withscores=True),
       r.xpending('x', 'g')['pending'], r.ttl('brief') > 0])))py");
-  EXPECT_THAT(expect_that_it_is_undone(), HasSubstr("brief - expires=yes"));
+  EXPECT_THAT(expect_that_it_is_undone(), HasSubstr("brief - expires"));
 }
 
 TEST_F(Undoing, RestoresTheRowsAndSequencesOfPostgres) {
@@ -144,6 +124,26 @@ def handle(n):
         "mysql://app@db/app");
   EXPECT_THAT(expect_that_it_is_undone(),
               testing::AllOf(HasSubstr("leaf + child=null"), HasSubstr("audit + n=2")));
+}
+
+TEST_F(Undoing, SLOW_RestoresTheSequencesAndTruncatedTablesOfMariaDb) {
+  if (!std::filesystem::exists("/usr/sbin/mariadbd"))
+    GTEST_SKIP() << "needs MariaDB and PyMySQL, which ./dev test --real installs";
+  start_with_mariadb(R"sql(
+CREATE SEQUENCE numbers;
+CREATE TABLE carts (n int); INSERT INTO carts VALUES (7);
+CREATE TABLE totals (n int) ENGINE = MyISAM; INSERT INTO totals VALUES (0);
+CREATE PROCEDURE empty_carts() TRUNCATE carts;)sql",
+                     R"py(
+  if n == 1:
+    sql.execute('CALL empty_carts()'); sql.execute('INSERT INTO carts VALUES (NEXTVAL(numbers))')
+    sql.execute('BEGIN'); sql.execute('UPDATE totals SET n = n + 1'); sql.execute('ROLLBACK')
+  else:
+    sql.execute('SELECT * FROM carts UNION ALL SELECT * FROM totals')
+    call('SET', 'state', sql.fetchall()))py");
+  EXPECT_THAT(expect_that_it_is_undone(),
+              testing::AllOf(HasSubstr("carts - n=7"), HasSubstr("carts + n=1"),
+                             HasSubstr("totals + n=1")));
 }
 
 /// Each order leaves the workers idle, and they begin their next round with a heartbeat.

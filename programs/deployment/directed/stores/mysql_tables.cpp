@@ -46,8 +46,12 @@ std::string mysql_literal(std::string_view text) {
   return literal + "'";
 }
 
-std::string MysqlTable::full_name() const {
+std::string mysql_full_name(std::string_view database, std::string_view name) {
   return mysql_name(database) + "." + mysql_name(name);
+}
+
+std::string MysqlTable::full_name() const {
+  return mysql_full_name(database, name);
 }
 
 /// A FLOAT prints only six digits, and a TIMESTAMP prints in the time zone of its session.
@@ -67,6 +71,7 @@ std::string MysqlTable::text_of(std::string_view row) const {
 
 DataItem MysqlTable::item_of(const RowChange& change) const {
   DataItem item{.object = name, .count = change.count};
+  if (shares_name) item.fields[schema_field] = database;
   const Words values = split_at(change.row, ',');
   for (std::size_t i = 0; i < std::min(columns.size(), values.size()); ++i) {
     const std::string value = values[i] == null_text  ? "null"

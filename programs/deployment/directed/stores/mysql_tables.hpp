@@ -9,6 +9,7 @@
 namespace lockstep::deployment {
 
 std::string mysql_literal(std::string_view text);
+std::string mysql_full_name(std::string_view database, std::string_view name);
 
 struct MysqlColumn {
   std::string name;
@@ -24,6 +25,12 @@ struct MysqlTable {
   std::vector<MysqlColumn> columns{};  // without generated ones
   std::string first_id{};              // its AUTO_INCREMENT at the start; empty without one
   bool gets_cascades = false;
+  bool has_transactions = true;  // In a MyISAM table, a write stays after a rollback.
+  bool has_triggers = false;     // of Lockstep
+  bool has_copy = false;         // of its initial rows
+  bool shares_name = false;      // with a table of another database
+  bool is_late = false;          // It is younger than the triggers.
+  bool is_lost = false;          // It was dropped, or its columns have changed.
 
   std::string full_name() const;
   /// The expression for the text of `row`, such as NEW.

@@ -1,165 +1,130 @@
 // Reads and undoes the changes of a Redis or Valkey server. It keeps a copy of all keys, because a
 // key's earlier value is gone when its write shows in the events.
 #include <algorithm>
-#include <array>
 #include <map>
-#include <optional>
 #include <span>
 
-#include "core/digest.hpp"
 #include "core/without_ids.hpp"
-#include "programs/deployment/directed/data_fields.hpp"
-#include "programs/deployment/directed/stores/watched_store.hpp"
+#include "programs/deployment/directed/stores/redis_keys.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 namespace {
 
 constexpr std::size_t keys_per_call = 200;
-/// No experiment lasts long enough for a key with more time to notice it.
-constexpr std::int64_t longest_followed_ttl_ms = 3'600'000;
+/// Up to this size, reading all keys costs little beside an experiment.
+constexpr std::size_t most_elements_in_cheap_audit = 200;
 
-/// The commands that read a whole key and create it again. Plain commands keep the recorder's copy
-/// of the data right, which RESTORE does not.
-struct KeyType {
-  std::string_view name;
-  std::string_view read;
-  std::string_view write;
+using KeyStates = std::map<KeyName, KeyState>;
+
+/// What one phase has done to a key.
+struct KeyChange {
+  KeyState before;
+  bool is_written = false;  // Otherwise only time has passed, and the key may have expired.
+  bool sets_expiry = false;
 };
-constexpr auto key_types = std::to_array<KeyType>({{"string", "GET key", "SET"},
-                                                   {"list", "LRANGE key 0 -1", "RPUSH"},
-                                                   {"set", "SMEMBERS key", "SADD"},
-                                                   {"hash", "HGETALL key", "HSET"},
-                                                   {"zset", "ZRANGE key 0 -1 WITHSCORES", "ZADD"},
-                                                   {"stream", "XRANGE key - +", ""}});
-
-struct KeyName {
-  std::string database;
-  std::string name;
-
-  auto operator<=>(const KeyName&) const = default;
-};
-
-struct KeyState {
-  std::string type = "none";
-  std::int64_t ttl_ms = -1;
-  Words elements{};
-  std::string dump{};  // only of a type without a plain command that writes it
-
-  bool has_content_of(const KeyState& other) const {
-    return type == other.type && elements == other.elements && dump == other.dump &&
-           (ttl_ms < 0) == (other.ttl_ms < 0);
-  }
-};
-
-const KeyType* type_of(const KeyState& state) {
-  const auto* const type = std::ranges::find(key_types, state.type, &KeyType::name);
-  return type == key_types.end() ? nullptr : type;
-}
-
-bool needs_dump(const KeyState& state) {
-  return state.type != "none" && (type_of(state) == nullptr || type_of(state)->write.empty());
-}
-
-/// An entry of a stream counts without its ID, which is a time.
-Words elements_in(const Datum& reply) {
-  if (reply.type != Datum::Type::list) return {reply.bytes};
-  Words elements;
-  for (const Datum& item : reply.items) {
-    std::string& element = elements.emplace_back(item.items.empty() ? item.bytes : "");
-    if (item.items.empty()) continue;
-    for (const Datum& word : item.items.back().items) element += word.bytes + " ";
-  }
-  return elements;
-}
-
-void add_key_items(const std::string& key, const KeyState& state, int count, DataItems& items) {
-  const auto add = [&]() -> DataItem& {
-    return items.emplace_back(DataItem{without_ids(key), {{key_field, key}}, count, true});
-  };
-  const bool has_fields = state.type == "hash" || state.type == "zset";
-  for (std::size_t i = 0; i < state.elements.size(); ++i) {
-    DataItem& item = add();
-    const std::string field = has_fields ? state.elements[i++] : "";
-    const bool is_name = state.type == "hash" && without_ids(field) == field && field != key_field;
-    if (!is_name) add_data_field(item, "field", field);
-    add_data_field(item, is_name ? field : "value", state.elements.at(i));
-  }
-  if (state.type != "none" && type_of(state) == nullptr) {
-    Digest digest;
-    digest.fold(std::string_view(state.dump));
-    add().fields["digest"] = std::to_string(digest.value());
-  }
-  if (state.ttl_ms >= 0) add().fields["expires"] = "yes";
-}
-
-void add_restoring_commands(const KeyName& key, const KeyState& state,
-                            std::vector<Words>& commands) {
-  commands.push_back({"SELECT", key.database});
-  commands.push_back({"DEL", key.name});
-  if (state.type == "none") return;
-  Words& write = commands.emplace_back(Words{"RESTORE", key.name, "0", state.dump});
-  if (!needs_dump(state)) {
-    write = {std::string(type_of(state)->write), key.name};
-    write.insert(write.end(), state.elements.begin(), state.elements.end());
-    if (state.type == "zset") std::reverse(write.begin() + 2, write.end());  // The score is first.
-  }
-  if (state.ttl_ms >= 0)
-    commands.push_back({"PEXPIRE", key.name, std::to_string(state.ttl_ms + 1)});
-}
 
 class RedisStore final : public WatchedStore {
  public:
   RedisStore(NodeGroup service, ToolRunner& tools) : connection_(std::move(service), tools) {}
 
-  Task<Result<void>> begin(Env& env, SqlSchema&) override {
-    const Result<std::vector<KeyName>> keys = co_await all_keys(env);
-    if (!keys) co_return fail(keys.error());
-    const Result<std::vector<KeyState>> states = co_await read(env, *keys);
+  Task<Result<void>> begin(Env& env, SqlSchema& /*schema*/, bool /*will_undo*/) override {
+    Result<KeyStates> states = co_await read_all(env);
     if (!states) co_return fail(states.error());
-    for (std::size_t i = 0; i < keys->size(); ++i) replace((*keys)[i], (*states)[i]);
+    for (auto& [key, state] : *states) replace(key, std::move(state));
+    co_return Result<void>();
+  }
+
+  /// A later write to the same key would hide an unseen one, so it audits as often as it can.
+  Task<Result<void>> begin_audit(Env& env, Audit audit) override {
+    if (audit == Audit::none || (audit == Audit::if_cheap && !is_small())) co_return Result<void>();
+    const Result<KeyStates> states = co_await read_all(env);
+    if (!states) co_return fail(states.error());
+    for (const auto& [key, now] : *states) {
+      const KeyState& known = state_of(key);
+      const bool may_have_expired = now.type == "none" && known.expires_soon();
+      if (!may_have_expired && !(known.has_content_of(now) && known.has_expiry_of(now)))
+        differing_.insert(key);
+    }
     co_return Result<void>();
   }
 
   /// It also reads the keys that will expire, so that undoing gives them their time back.
-  Task<Result<DataItems>> end_phase(Env& env, Requests requests, std::set<std::string>&) override {
-    std::vector<KeyName> keys = std::exchange(skipped_, {});
-    if (!add_written_keys(requests, keys)) {
-      const Result<std::vector<KeyName>> all = co_await all_keys(env);
-      if (!all) co_return fail(all.error());
-      keys.insert(keys.end(), all->begin(), all->end());
-      for (const auto& [key, state] : keys_) keys.push_back(key);
+  Task<Result<void>> end_phase(Env& env, Requests requests, PhaseChanges& phase) override {
+    std::set<KeyName> written = std::exchange(skipped_, {});
+    if (!add_written_keys(requests, written)) {
+      const Result<void> listed = co_await add_all_keys(env, written);
+      if (!listed) co_return listed;
     }
-    std::set<KeyName> written;
-    std::erase_if(keys, [&](const KeyName& key) { return !written.insert(key).second; });
-    std::ranges::set_difference(expiring_, written, std::back_inserter(keys));
-    const Result<std::vector<KeyState>> states = co_await read(env, keys);
+    add_keys_with_expiring_fields(requests, phase.unwatched);
+    for (const KeyName& key : std::exchange(differing_, {})) {
+      if (written.insert(key).second) phase.unexplained.insert(without_ids(key.name));
+    }
+    std::set<KeyName> keys = written;
+    keys.insert(expiring_.begin(), expiring_.end());
+    Result<KeyStates> states = co_await read(env, std::move(keys));
     if (!states) co_return fail(states.error());
-    std::map<KeyName, KeyState>& earlier = phases_.emplace_back();
-    DataItems items;
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-      const KeyState& now = (*states)[i];
-      const KeyState before = replace(keys[i], now);
-      const bool has_changed = !before.has_content_of(now);
-      if (has_changed || before.ttl_ms >= 0) earlier[keys[i]] = before;
-      if (!has_changed || !written.contains(keys[i])) continue;
-      add_key_items(keys[i].name, before, -1, items);
-      add_key_items(keys[i].name, now, 1, items);
+    std::map<KeyName, KeyChange>& changes = phases_.emplace_back();
+    for (auto& [key, now] : *states) {
+      const KeyState& known = state_of(key);
+      const bool sets_expiry = !known.has_expiry_of(now);
+      if (!sets_expiry) now.expiry_ms = known.expiry_ms;
+      const bool has_changed = sets_expiry || !known.has_content_of(now);
+      const bool is_written = has_changed && written.contains(key);
+      const bool needs_undo = has_changed || known.expires_soon() || known.dump != now.dump;
+      KeyState before = replace(key, std::move(now));
+      if (needs_undo) changes[key] = {std::move(before), is_written, is_written && sets_expiry};
+      if (is_written) phase.keys.insert(without_ids(key.name));
     }
-    co_return items;
+    co_return Result<void>();
+  }
+
+  /// It compares each key before its first write and after its last one, so a key that expires by
+  /// itself is no change.
+  DataItems keys_changed_after(std::size_t phases) const override {
+    struct Span {
+      const KeyState* before = nullptr;
+      const KeyState* after = nullptr;  // null if it is the current state
+      bool sets_expiry = false;
+    };
+    std::map<KeyName, Span> spans;
+    for (std::size_t i = phases; i < phases_.size(); ++i) {
+      for (const auto& [key, change] : phases_[i]) {
+        if (!change.is_written && !spans.contains(key)) continue;
+        Span& span = spans.try_emplace(key, Span{&change.before}).first->second;
+        span.sets_expiry |= change.sets_expiry;
+        if (change.is_written) span.after = nullptr;
+        if (!change.is_written && span.after == nullptr) span.after = &change.before;
+      }
+    }
+    DataItems items;
+    for (const auto& [key, span] : spans) {
+      const KeyState& after = span.after != nullptr ? *span.after : state_of(key);
+      add_content_items(key, *span.before, after, items);
+      if (span.sets_expiry) add_expiry_items(key, *span.before, after, items);
+    }
+    return items;
   }
 
   Task<Result<void>> keep_first_phases(Env& env, std::size_t count) override {
-    std::map<KeyName, KeyState> earliest;
+    std::map<KeyName, KeyChange> earliest;
     for (std::size_t i = count; i < phases_.size(); ++i) earliest.merge(phases_[i]);
     phases_.resize(count);
     std::vector<Words> commands;
-    for (const auto& [key, state] : earliest) {
-      add_restoring_commands(key, state, commands);
-      replace(key, state);
+    std::vector<std::size_t> ends;
+    for (const auto& [key, change] : earliest) {
+      std::ranges::move(restoring_commands(key, change.before), std::back_inserter(commands));
+      ends.push_back(commands.size());
     }
     const Result<std::vector<Datum>> replies = co_await call(env, commands);
-    co_return replies ? Result<void>() : fail(replies.error());
+    if (!replies) co_return fail(replies.error());
+    for (std::size_t i = 0; auto& [key, change] : earliest) {
+      KeyState& state = change.before;
+      const Datum& last = replies->at(ends[i++] - 1);
+      if (state.expires_soon()) state.expiry_ms = milliseconds_in(last) + state.ttl_ms + 1;
+      replace(key, std::move(state));
+    }
+    co_return Result<void>();
   }
 
   Task<Result<void>> skip_ids(Env& env, std::size_t skip, Words counters) override {
@@ -171,7 +136,7 @@ class RedisStore final : public WatchedStore {
       commands.push_back({"SELECT", database});
       commands.push_back(
           {"INCRBY", name, std::to_string(skip * (first_multiple + skipped_.size()))});
-      skipped_.push_back({database, name});
+      skipped_.insert({database, name});
     }
     const Result<std::vector<Datum>> replies = co_await connection_.call(env, commands);
     co_return replies ? Result<void>() : fail(replies.error());
@@ -182,7 +147,7 @@ class RedisStore final : public WatchedStore {
 
  private:
   /// Returns false if a request may have written keys that it does not name.
-  static bool add_written_keys(const Requests& requests, std::vector<KeyName>& keys) {
+  static bool add_written_keys(const Requests& requests, std::set<KeyName>& keys) {
     bool are_known = true;
     for (const Event* request : requests) {
       are_known &= (request->is_observed && request->is_understood) || !request->result.is_ok();
@@ -191,18 +156,42 @@ class RedisStore final : public WatchedStore {
         // The recorder's copy lacks the initial data, so a script may have taken another branch.
         if (!access.writes() && request->script.empty()) continue;
         are_known &= !access.object.empty() && !is_any_of(request->name, {"MOVE", "COPY"});
-        keys.push_back({database, access.object});
+        keys.insert({database, access.object});
       }
     }
     return are_known;
   }
 
+  /// Since Redis 7.4, a field of a hash can have a TTL of its own, which is not read.
+  /// https://redis.io/docs/latest/commands/hexpire/
+  static void add_keys_with_expiring_fields(const Requests& requests, std::set<std::string>& keys) {
+    for (const Event* request : requests) {
+      if (request->result.is_ok() && !request->parameters.empty() &&
+          is_any_of(request->name, {"HEXPIRE", "HEXPIREAT", "HPEXPIRE", "HPEXPIREAT", "HSETEX"}))
+        keys.insert(without_ids(request->parameters.front().bytes));
+    }
+  }
+
+  const KeyState& state_of(const KeyName& key) const {
+    const auto known = keys_.find(key);
+    return known == keys_.end() ? absent_ : known->second;
+  }
+
+  bool is_small() const {
+    std::size_t elements = 0;
+    for (auto key = keys_.begin(); key != keys_.end() && elements <= most_elements_in_cheap_audit;
+         ++key)
+      elements += std::max<std::size_t>(key->second.elements.size(), 1);
+    return elements <= most_elements_in_cheap_audit;
+  }
+
   /// Returns the earlier state.
-  KeyState replace(const KeyName& key, const KeyState& state) {
-    KeyState before = std::exchange(keys_[key], state);
-    if (state.type == "none") keys_.erase(key);
+  KeyState replace(const KeyName& key, KeyState state) {
     expiring_.erase(key);
-    if (state.ttl_ms >= 0 && state.ttl_ms < longest_followed_ttl_ms) expiring_.insert(key);
+    if (state.expires_soon()) expiring_.insert(key);
+    const bool exists = state.type != "none";
+    KeyState before = std::exchange(keys_[key], std::move(state));
+    if (!exists) keys_.erase(key);
     return before;
   }
 
@@ -223,11 +212,12 @@ class RedisStore final : public WatchedStore {
     co_return all;
   }
 
-  Task<Result<std::vector<KeyName>>> all_keys(Env& env) {
+  /// Those of the server, and those that it had after the last phase.
+  Task<Result<void>> add_all_keys(Env& env, std::set<KeyName>& keys) {
+    for (const auto& [key, state] : keys_) keys.insert(key);
     std::vector<Words> commands{{"INFO", "keyspace"}};
     const Result<std::vector<Datum>> info = co_await call(env, commands);
     if (!info) co_return fail(info.error());
-    std::vector<KeyName> keys;
     for (const std::string& line : split_at(info->at(0).bytes, '\n')) {
       if (!line.starts_with("db")) continue;
       const std::string database = split_once(line.substr(2), ':').first;
@@ -238,13 +228,21 @@ class RedisStore final : public WatchedStore {
         if (!replies) co_return fail(replies.error());
         cursor = replies->at(1).items.at(0).bytes;
         for (const Datum& key : replies->at(1).items.at(1).items)
-          keys.push_back({database, key.bytes});
+          keys.insert({database, key.bytes});
       } while (cursor != "0");
     }
-    co_return keys;
+    co_return Result<void>();
   }
 
-  Task<Result<std::vector<KeyState>>> read(Env& env, std::vector<KeyName> keys) {
+  Task<Result<KeyStates>> read_all(Env& env) {
+    std::set<KeyName> keys;
+    const Result<void> listed = co_await add_all_keys(env, keys);
+    if (!listed) co_return fail(listed.error());
+    Result<KeyStates> states = co_await read(env, std::move(keys));
+    co_return states;
+  }
+
+  Task<Result<KeyStates>> read(Env& env, std::set<KeyName> keys) {
     std::vector<Words> commands;
     for (const KeyName& key : keys)
       commands.insert(commands.end(),
@@ -252,33 +250,45 @@ class RedisStore final : public WatchedStore {
     Result<std::vector<Datum>> replies = co_await call(env, commands);
     commands.clear();
     if (!replies) co_return fail(replies.error());
-    std::vector<KeyState> states;
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-      const KeyState& state = states.emplace_back(
-          KeyState{(*replies)[3 * i + 1].bytes, std::stoll((*replies)[3 * i + 2].bytes)});
-      if (state.type != "none") commands.push_back({"SELECT", keys[i].database});
-      if (type_of(state) != nullptr)
-        commands.emplace_back(split_at(type_of(state)->read, ' '))[1] = keys[i].name;
-      if (needs_dump(state)) commands.push_back({"DUMP", keys[i].name});
+    KeyStates states;
+    std::vector<std::size_t> starts;
+    for (const KeyName& key : keys) {
+      const std::size_t i = 3 * states.size();
+      KeyState& state = states[key];
+      state = {(*replies)[i + 1].bytes, std::stoll((*replies)[i + 2].bytes)};
+      starts.push_back(commands.size());
+      std::ranges::move(reading_commands(key, state), std::back_inserter(commands));
     }
     replies = co_await call(env, commands);
     if (!replies) co_return fail(replies.error());
-    for (auto reply = replies->begin(); KeyState & state : states) {
-      if (state.type == "none") continue;
-      if (type_of(state) != nullptr) state.elements = elements_in(*++reply);
-      if (needs_dump(state)) state.dump = (++reply)->bytes;
-      // It has expired since its type was read.
-      if (reply->is_null() || (state.elements.empty() && state.dump.empty())) state = {};
-      ++reply;
+    std::size_t next = 0;
+    for (KeyStates::value_type& one : states) {
+      Words ids = take_replies(std::span(*replies).subspan(starts[next++]), one.second);
+      if (one.second.groups.empty()) continue;
+      const Result<void> done = co_await read_pending(env, one.first, std::move(ids), one.second);
+      if (!done) co_return fail(done.error());
     }
     co_return states;
   }
 
+  Task<Result<void>> read_pending(Env& env, KeyName key, Words ids, KeyState& stream) {
+    std::vector<Words> commands{{"SELECT", key.database}};
+    for (const ConsumerGroup& group : stream.groups)
+      commands.push_back({"XPENDING", key.name, group.name, "-", "+", "1000000000"});
+    const Result<std::vector<Datum>> replies = co_await call(env, commands);
+    if (!replies) co_return fail(replies.error());
+    for (std::size_t i = 0; i < stream.groups.size(); ++i)
+      stream.groups[i].pending = pending_entries(replies->at(i + 1), ids, stream);
+    co_return Result<void>();
+  }
+
   StoreConnection connection_;
-  std::map<KeyName, KeyState> keys_;  // after the last phase
+  const KeyState absent_;
+  KeyStates keys_;  // after the last phase
   std::set<KeyName> expiring_;
-  std::vector<std::map<KeyName, KeyState>> phases_;  // the keys that each has changed, before it
-  std::vector<KeyName> skipped_;                     // in this phase
+  std::vector<std::map<KeyName, KeyChange>> phases_;
+  std::set<KeyName> skipped_;    // in this phase
+  std::set<KeyName> differing_;  // from `keys_`, in this phase's audit
 };
 
 }  // namespace

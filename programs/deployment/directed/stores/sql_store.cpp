@@ -1,9 +1,7 @@
 #include "programs/deployment/directed/stores/sql_store.hpp"
 
-#include <map>
-
 #include "core/sorting.hpp"
-#include "formats/protocols/values.hpp"
+#include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 
@@ -13,7 +11,7 @@ RowChanges net_changes(std::span<const RowChanges> phases) {
   for (const RowChanges& phase : phases) {
     for (const RowChange& change : phase) {
       const auto [known, is_new] = positions.try_emplace({change.table, change.row}, net.size());
-      if (is_new) net.push_back({change.table, change.row});
+      if (is_new) net.push_back({change.table, change.row, 0, change.hash});
       net[known->second].count += change.count;
     }
   }
@@ -22,31 +20,49 @@ RowChanges net_changes(std::span<const RowChanges> phases) {
   return net;
 }
 
+Checksums checksums_before(std::span<const RowChanges> phases, Checksums now) {
+  for (const RowChanges& phase : phases) {
+    for (const RowChange& change : phase) {
+      Checksum& checksum = now[change.table];
+      if (checksum.rows) *checksum.rows -= change.count;
+      if (checksum.hashes) *checksum.hashes -= change.count * change.hash;
+    }
+  }
+  return now;
+}
+
+std::set<std::size_t> differing_tables(const Checksums& one, const Checksums& other) {
+  std::set<std::size_t> tables;
+  const auto add_from = [&](const Checksums& own, const Checksums& others) {
+    for (const auto& [table, checksum] : own) {
+      const auto partner = others.find(table);
+      if (checksum != (partner == others.end() ? Checksum() : partner->second))
+        tables.insert(table);
+    }
+  };
+  add_from(one, other);
+  add_from(other, one);
+  return tables;
+}
+
+std::optional<std::int64_t> integer_in(const Datum& value) {
+  return number_in<std::int64_t>(value.bytes);
+}
+
+std::size_t table_number_in(const Datum& value) {
+  return number_in<std::size_t>(value.bytes).value_or(0);
+}
+
+Task<Result<void>> SqlStore::begin_audit(Env& /*env*/, Audit audit) {
+  is_audit_due_ = audit == Audit::required;
+  co_return Result<void>();
+}
+
 Task<Result<void>> SqlStore::execute(Env& env, Words statements) {
   for (std::string& statement : statements) {
     const Result<Rows> done = co_await query(env, std::move(statement));
     if (!done) co_return fail(done.error());
   }
-  co_return Result<void>();
-}
-
-Task<Result<void>> SqlStore::find_new_tables(Env& env, Requests requests, std::string query,
-                                             std::set<std::string>& unwatched) {
-  std::set<std::string> unknown;
-  for (const Event* request : requests) {
-    for (const DataAccess& access : request->accesses) {
-      const std::string name = protocols::to_lower(access.object);
-      if (access.writes() && request->result.is_ok() && !known_names_.contains(name))
-        unknown.insert(name);
-    }
-  }
-  if (unknown.empty()) co_return Result<void>();
-  const Result<Rows> tables = co_await this->query(env, std::move(query));
-  if (!tables) co_return fail(tables.error());
-  for (const Row& table : *tables) {
-    if (unknown.erase(protocols::to_lower(table.at(0).bytes)) > 0) unwatched.insert(table[0].bytes);
-  }
-  known_names_.merge(unknown);
   co_return Result<void>();
 }
 
