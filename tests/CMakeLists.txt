@@ -149,7 +149,7 @@ foreach(part Answer Work Loads Copies Cache)
   lockstep_script_test(Effort.ATestAnswersEarlyAndRepeatsNoWork/${part} cli 600
     cli/assess/effort_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()
-foreach(part Suite Visit Login)
+foreach(part Suite Visit Choice Login)
   lockstep_script_test(RecordedLoads.GiveTheRacesOfAnApplication/${part} cli 900
     cli/assess/recorded_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()

@@ -288,10 +288,8 @@ std::string problem_of(const Outcome& outcome, const assess::Plan& plan) {
   return problem;
 }
 
-std::optional<std::string> problem_of_recording(const RecordingNotes& notes) {
-  const auto first = std::ranges::find_if(notes.gaps, &Gap::forbids_pass);
-  const std::optional<Gap> gap =
-      first != notes.gaps.end() ? *first : gap_of_unreplayed(notes.endpoints);
+std::optional<std::string> recording_problem(const RecordingNotes& notes) {
+  const std::optional<Gap> gap = problem_of_recording(notes);
   return gap ? std::optional(gap->text + ". " + gap->remedy) : std::nullopt;
 }
 
@@ -363,8 +361,7 @@ Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
       {"estimate", "Full test", estimate_lines(job, *plan, observed.outcome, one_run, *progress)}};
   progress.reset();
   const Verdict* const violation = first_violation_of(outcome);
-  const std::string problem =
-      problem_of_recording(job.recording).value_or(problem_of(outcome, *plan));
+  const std::string problem = recording_problem(job.recording).value_or(problem_of(outcome, *plan));
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
       violation != nullptr ? reports::violation_label(violation->property) + " without any fault"

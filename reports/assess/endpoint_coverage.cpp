@@ -18,7 +18,7 @@ std::vector<std::string> endpoint_lines(const Endpoints& endpoints, bool is_full
       "not raced, as they only read",
       "not raced, as they reset the data",
       "skipped",
-      "with another status than in the recording",
+      "with another result than in the recording",
       "without a request that succeeded",
       "in the OpenAPI file, but never reached"};
   constexpr std::size_t most_names = 6;

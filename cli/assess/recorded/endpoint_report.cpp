@@ -7,6 +7,7 @@
 #include "core/program_settings.hpp"
 #include "programs/deployment/config/openapi.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "reports/assess/ledger_gaps.hpp"
 
 namespace lockstep {
 namespace {
@@ -47,19 +48,61 @@ void add_unfaulted(const std::vector<LoadEvidence>& loads, const directed::RaceR
   }
 }
 
+/// Nothing if the search has raced the request's case. Each of its overlaps has an entry of its
+/// own, so another shard or a refusal needs no more than to be in the plan.
+std::optional<Gap> obstacle_in_search(const AwaitedRequest& request,
+                                      const directed::RaceResult& races, bool is_shard) {
+  const auto writer = races.is_writer.find(request.endpoint);
+  const bool is_known = writer != races.is_writer.end();
+  const bool has_lost_writes =
+      request.has_succeeded && request.has_changed_data && (!is_known || !writer->second);
+  const bool is_complete = races.experiments > 0 && races.obstacle.empty() && !races.was_cut_short;
+  if (!has_lost_writes && races.raced.contains(request.endpoint)) return std::nullopt;
+  const bool needs_no_race = is_known && !writer->second;
+  if (!has_lost_writes && is_complete &&
+      (!request.has_succeeded || needs_no_race || (is_shard && is_known)))
+    return std::nullopt;
+  if (races.was_cut_short) {
+    return Gap{GapKind::untested_request, "the test ended too early",
+               "Give it more time with --budget, or split it with --shard."};
+  }
+  if (races.experiments == 0) {
+    return Gap{GapKind::untested_request, "the search for races did not run",
+               "Fix the other problems that this report names, and test again."};
+  }
+  if (!races.obstacle.empty()) {
+    return Gap{GapKind::untested_request, "the search for races could not finish",
+               fmt::format("Fix this problem: {}.", races.obstacle)};
+  }
+  if (is_known && !has_lost_writes) {
+    return Gap{GapKind::untested_request, "no overlap with the same endpoint had a result",
+               "Fix the other problems that this report names, and test again."};
+  }
+  return Gap{GapKind::untested_request, "the same writes did not occur in the search for races",
+             "The programs may keep data in memory. Write a [[load]] that makes those writes (see "
+             "docs/load.md), and list the endpoint in the recorded load's `skip`."};
+}
+
 }  // namespace
 
-std::optional<Gap> gap_of_unreplayed(const reports::Endpoints& endpoints) {
-  const auto unreplayed = std::ranges::find_if(endpoints, [](const auto& one) {
-    return one.second == EndpointStatus::not_replayed && !one.first.starts_with("GET ");
-  });
-  if (unreplayed == endpoints.end()) return std::nullopt;
-  return Gap{
-      GapKind::failed_load,
-      fmt::format("{} does not succeed as it did in the recording", unreplayed->first),
-      "Record from the prepared data, begin before the login, and export with the cookies and "
-      "the content. To leave an endpoint out, list it in the load's `skip`.",
-      GapEffect::forbids_pass};
+std::optional<Gap> problem_of_recording(const RecordingNotes& notes) {
+  std::vector<Gap> gaps = notes.gaps;
+  std::ranges::move(reports::gaps_of(notes.ledger), std::back_inserter(gaps));
+  const auto first = std::ranges::find_if(
+      gaps, [](const Gap& gap) { return gap.forbids_pass() && gap.kind != GapKind::open_entry; });
+  return first == gaps.end() ? std::nullopt : std::optional(*first);
+}
+
+void settle_requests(const RecordingNotes& notes, const directed::RaceResult& races, bool is_shard,
+                     TestLedger& ledger) {
+  ledger.add(notes.ledger);
+  for (const AwaitedRequest& request : notes.awaited) {
+    if (const std::optional<Gap> obstacle = obstacle_in_search(request, races, is_shard)) {
+      ledger.obstruct(request.key, *obstacle);
+    } else {
+      ledger.settle(request.key, LedgerStatus::held);
+    }
+  }
 }
 
 void report_endpoints(const TestJob& job, const assess::Findings& findings,
@@ -67,7 +110,7 @@ void report_endpoints(const TestJob& job, const assess::Findings& findings,
   const RecordingNotes& notes = job.recording;
   report.gaps.insert(report.gaps.begin(), notes.gaps.begin(), notes.gaps.end());
   report.warnings.insert(report.warnings.begin(), notes.warnings.begin(), notes.warnings.end());
-  report.ledger.add(notes.ledger);
+  settle_requests(notes, races, job.shard.count > 1, report.ledger);
   if (!runs_deployment(job.options.base) || job.has_only_saved_runs) return;
   const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
   if (!loaded || (notes.endpoints.empty() && (*loaded)->openapi.empty())) return;
@@ -85,11 +128,10 @@ void report_endpoints(const TestJob& job, const assess::Findings& findings,
     // Its state may have been enough only because of the programs' memory.
     const bool has_failed = writer == races.is_writer.end() && !races.is_writer.empty() &&
                             status == EndpointStatus::not_raced && notes.endpoints.contains(name);
-    if (has_failed) status = EndpointStatus::not_replayed;
+    if (has_failed || (status == EndpointStatus::only_reads && notes.unreplayed.contains(name)))
+      status = EndpointStatus::not_replayed;
     if (races.raced.contains(name)) status = EndpointStatus::raced;
   }
-  if (std::optional<Gap> gap = gap_of_unreplayed(endpoints))
-    report.gaps.insert(report.gaps.begin(), *gap);
   add_unfaulted(findings.evidence.loads, races, report);
   if (!(*loaded)->openapi.empty()) add_unreached((*loaded)->openapi, endpoints);
 }

@@ -8,8 +8,12 @@
 
 namespace lockstep {
 
-/// A request that may change data and could not be replayed forbids a pass.
-std::optional<Gap> gap_of_unreplayed(const reports::Endpoints& endpoints);
+/// The first reason against a pass that is known before the search.
+std::optional<Gap> problem_of_recording(const RecordingNotes& notes);
+
+/// Adds an entry for each recorded request. One that writes holds only if its endpoint was raced.
+void settle_requests(const RecordingNotes& notes, const directed::RaceResult& races, bool is_shard,
+                     TestLedger& ledger);
 
 void report_endpoints(const TestJob& job, const assess::Findings& findings,
                       const directed::RaceResult& races, reports::TestReport& report);

@@ -56,7 +56,10 @@ class RecordingPreparation {
     const TestProgress::Phase phase(
         progress_, "replaying " + reports::counted(all_.size(), "recorded request"));
     if (!busy_) busy_ = run_with(recorded_setting, deployment::recorded_text({all_, true}));
-    if (!has_started(*busy_)) return {};
+    if (!has_started(*busy_)) {
+      note_unreplayed(all_, deployment_, notes_);
+      return {};
+    }
     busy_->scenario.lock_settings.put(only_loads_setting, std::string(all_loads));
     directed::FreshRuns fresh = assess::fresh_runs(job_.bounds);
     directed::Replay replay(*busy_, fresh);
@@ -134,6 +137,7 @@ class RecordingPreparation {
     }
     if (!has_ended) add_gap("the tests did not run to their end", fmt::format("They {}.", ending));
     if (!tests.has_succeeded) {
+      notes_.failed_tests.insert(load + 1);
       notes_.warnings.push_back(
           fmt::format("the tests failed, and their requests are raced anyway. {}",
                       tests.failures.empty() ? "Their command " + ending

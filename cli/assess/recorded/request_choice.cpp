@@ -6,12 +6,11 @@
 #include <ranges>
 
 #include "cli/assess/recorded/need_hints.hpp"
+#include "cli/assess/recorded/raced_copies.hpp"
+#include "cli/assess/recorded/replay_check.hpp"
 #include "cli/assess/recorded/request_names.hpp"
 #include "core/cancellation.hpp"
-#include "core/without_ids.hpp"
-#include "programs/deployment/recorded/request_values.hpp"
-#include "programs/deployment/recorded/shared_objects.hpp"
-#include "programs/deployment/text.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -21,48 +20,77 @@ using deployment::RecordedRequest;
 using deployment::RecordedRequests;
 using directed::ReplayedRequest;
 using reports::EndpointStatus;
+using RequestIndices = std::vector<std::size_t>;
 
-constexpr std::size_t most_requests_of_branch = 2;
-constexpr std::size_t most_branches_of_endpoint = 6;
-/// A branch whose state cannot be found is tried with a few further requests.
-constexpr std::size_t most_searches_for_branch = 4;
+/// Each case gets so many of its requests raced, which stand for the others.
+constexpr std::size_t least_choices_of_case = 2;
+/// All cases together get so many more, so that a short visit has all its requests raced.
+constexpr std::size_t most_further_choices = 32;
+/// If no state is found for so many requests of a case, the case is not tested.
+constexpr std::size_t most_searches_for_case = 4;
 /// A client may have waited for work that goes on after a response.
 constexpr Duration patient_late_work = 1s;
 
-bool is_as_recorded(const RecordedRequest& request, const ReplayedRequest& replayed) {
-  return request.status >= 400 ? replayed.summary.status == std::to_string(request.status)
-                               : replayed.summary.has_succeeded;
+/// "POST /orders (request 12)", with its load if the test has several recordings.
+LedgerKey ledger_key_of(const RecordedRequest& request, const deployment::Deployment& deployment) {
+  bool has_several = false;
+  for (std::size_t i = 0; i < deployment.loads.size() && !deployment.loads[i].recorded; ++i)
+    has_several |= deployment.loads[i].source && i + 1 != request.recording;
+  return {LedgerKey::Kind::request,
+          fmt::format("{} (request {}{})", request.name, request.position,
+                      has_several ? fmt::format(" of load {}", request.recording) : "")};
+}
+
+/// Hundreds of static files need only one.
+std::string skip_pattern_of(const RecordedRequest& request, const ReplayedRequest& replayed) {
+  const std::size_t slash = request.name.find('/', request.name.find('/') + 1);
+  const bool is_file = request.is_safe() && !replayed.uses_store() && slash != std::string::npos &&
+                       request.name.find('.', request.name.rfind('/')) != std::string::npos;
+  return is_file ? request.name.substr(0, slash) + "/*" : request.name;
 }
 
 class RequestChoice {
  public:
-  RequestChoice(RecordedRequests all, const deployment::Deployment& deployment,
-                directed::Replay& replay, TestProgress& progress, RecordingNotes& notes)
-      : all_(std::move(all)),
+  RequestChoice(const RecordedRequests& all, const deployment::Deployment& deployment,
+                directed::Replay& replay, TestProgress& progress, RecordingNotes so_far)
+      : notes(std::move(so_far)),
+        recording_{.requests = all, .hidden = deployment.hidden_values},
         deployment_(deployment),
         replay_(replay),
-        progress_(progress),
-        notes_(notes) {}
+        progress_(progress) {}
+
+  /// Returns false if the requests could not be replayed.
+  bool find_states() {
+    send_all();
+    if (replayed_.empty()) return false;
+    name_requests(all_, replayed_);
+    for (std::size_t i = 0; i < all_.size(); ++i)
+      all_[i].changes.assign(replayed_[i].changed.begin(), replayed_[i].changed.end());
+    recording_.hints = need_hints_of(all_, replayed_);
+    note_differences();
+    cases_ = cases_to_race();
+    search_cases();
+    for (std::size_t k = 0; k < cases_.size(); ++k) note_case(cases_[k], !chosen_[k].empty());
+    obstruct_untested();
+    return true;
+  }
 
   RecordedRequests choose() {
-    send_all();
-    if (replayed_.empty()) return {};
-    sort_requests();
-    note_differences();
-    find_states();
-    note_lost_branches();
-    deployment::SharedObjects shared(all_, kinds_);
-    const std::set<std::size_t> raced = choose_copies(shared);
-    std::set<std::size_t> kept = raced;
-    for (const std::size_t number : raced)
-      kept.insert(shared.at(number).needs.begin(), shared.at(number).needs.end());
-    RecordedRequests chosen;
-    for (const std::size_t number : kept) {
-      chosen.push_back(shared.at(number));
-      chosen.back().is_raced = raced.contains(number);
+    std::vector<RequestIndices> chosen;
+    for (const bool has_succeeded : {true, false}) {
+      std::ranges::copy_if(chosen_, std::back_inserter(chosen), [&](const RequestIndices& one) {
+        return !one.empty() && replayed_[one.front()].summary.has_succeeded == has_succeeded &&
+               (has_succeeded || replayed_[one.front()].may_write() ||
+                is_refused_for_state(all_[one.front()]));
+      });
     }
-    return deployment::renumbered(std::move(chosen), all_.front().number);
+    const TestProgress::Phase phase(
+        progress_, "moving " + reports::counted(chosen.size(), "case") + " to shared objects");
+    return raced_copies(recording_, chosen, replay_, [this](const auto& some) { use(some); });
   }
+
+  RecordingNotes notes;
+  bool lacks_state = false;  // of a request that writes
 
  private:
   void use(const RecordedRequests& requests) {
@@ -72,216 +100,283 @@ class RequestChoice {
     replay_.use(deployment::recorded_text({requests}), std::move(groups));
   }
 
-  /// The indices of the requests that had another result than in the recording.
-  std::vector<std::size_t> differences_in(const std::vector<ReplayedRequest>& replayed) const {
-    std::vector<std::size_t> indices;
-    for (std::size_t i = 0; i < replayed.size(); ++i) {
-      if (!is_as_recorded(all_[i], replayed[i])) indices.push_back(i);
-    }
-    return indices;
+  bool is_skipped(const RecordedRequest& request) const {
+    const auto matches = [&](const std::string& pattern) {
+      return pattern == request.name ||
+             ::fnmatch(pattern.c_str(), request.name.c_str(), FNM_NOESCAPE) == 0;
+    };
+    return std::ranges::any_of(deployment_.loads[request.recording - 1].source->skipped, matches);
   }
 
+  directed::LoadNumbers first_numbers(std::size_t count) const {
+    directed::LoadNumbers numbers;
+    for (std::size_t i = 0; i < count; ++i) numbers.push_back(all_[i].number);
+    return numbers;
+  }
+
+  /// A response that differs may only have random words, which a second replay shows.
+  void send_and_compare() {
+    replayed_ = replay_.send_all(first_numbers(all_.size()));
+    differences_ = differences_of(all_, replayed_);
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < differences_.size(); ++i) {
+      if (differences_[i].kind == ReplayDifference::Kind::response) count = i + 1;
+    }
+    if (count == 0) return;
+    replay_.find_varying_terms(first_numbers(count), replayed_);
+    differences_ = differences_of(all_, replayed_);
+  }
+
+  /// Late work cannot matter to a page that uses no store.
   void send_all() {
     use(all_);
-    directed::LoadNumbers numbers;
-    std::ranges::transform(all_, std::back_inserter(numbers), &RecordedRequest::number);
-    replayed_ = replay_.send_all(numbers);
-    const std::vector<std::size_t> differences = differences_in(replayed_);
-    if (differences.empty()) return;
+    send_and_compare();
+    std::map<ReplayDifference::Kind, std::size_t> firsts;
+    for (std::size_t i = 0; i < differences_.size(); ++i) {
+      if (differences_[i] && (replayed_[i].uses_store() || !all_[i].is_safe()))
+        firsts.try_emplace(differences_[i].kind, i);
+    }
+    firsts.erase(ReplayDifference::Kind::unrecorded);
+    if (firsts.empty() || replay_.late_work > 0s) return;
     replay_.late_work = patient_late_work;
-    directed::LoadNumbers beginning = numbers;
-    beginning.resize(differences.front() + 1);
-    if (differences_in(replay_.send_all(beginning)).empty()) {
-      replayed_ = replay_.send_all(numbers);
-    } else {
+    const std::size_t count = std::ranges::max(std::views::values(firsts)) + 1;
+    const std::vector<ReplayDifference> patient =
+        differences_of(all_, replay_.send_all(first_numbers(count)));
+    replay_.obstacle.clear();
+    const auto is_gone = [&](std::size_t i) { return i < patient.size() && !patient[i]; };
+    if (std::ranges::none_of(std::views::values(firsts), is_gone)) {
       replay_.late_work = 0s;
+      return;
     }
-  }
-
-  void sort_requests() {
-    name_requests(all_, replayed_);
-    for (std::size_t i = 0; i < all_.size(); ++i) {
-      const directed::UnitSummary& summary = replayed_[i].summary;
-      all_[i].changes.assign(replayed_[i].changed.begin(), replayed_[i].changed.end());
-      kinds_.push_back(fmt::format("{} {} {} {}", all_[i].recording, all_[i].name, summary.status,
-                                   fmt::join(summary.writes, "\n")));
-      std::set<std::string> fields;
-      for (const deployment::RequestValue& value : deployment::values_of(all_[i])) {
-        if (is_writer(i) && value.part == deployment::RequestValue::Part::body && !value.is_piece)
-          fields.insert(without_ids(value.name));
-      }
-      branches_.push_back(fmt::format("{} {}", kinds_.back(), fmt::join(fields, " ")));
-    }
-  }
-
-  const deployment::RecordingSource& source_of(const RecordedRequest& request) const {
-    return *deployment_.loads[request.recording - 1].source;
+    use(all_);
+    send_and_compare();
   }
 
   void note_differences() {
     constexpr std::size_t most_named = 5;
     deployment::Words named;
-    const std::vector<std::size_t> differences = differences_in(replayed_);
-    for (const std::size_t i : differences | std::views::take(most_named)) {
-      const std::string recorded = std::to_string(all_[i].status);
-      const std::string& status = replayed_[i].summary.status;
-      named.push_back(fmt::format(
-          "request {} ({}) got {}", all_[i].position, all_[i].name,
-          status == recorded ? "another redirect"
-                             : fmt::format("{} instead of {}",
-                                           status.empty() ? "no response" : status, recorded)));
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+      if (!differences_[i] || differences_[i].kind == ReplayDifference::Kind::unrecorded ||
+          is_skipped(all_[i]))
+        continue;
+      if (++count <= most_named)
+        named.push_back(fmt::format("request {} ({}) got {}", all_[i].position, all_[i].name,
+                                    differences_[i].text));
     }
     if (named.empty()) return;
-    const std::size_t count = differences.size();
-    notes_.warnings.push_back(
+    notes.warnings.push_back(
         fmt::format("{} of the recording had another result in the replay: {}{}",
                     reports::counted(count, "request"), fmt::join(named, "; "),
                     count > named.size() ? "; and more" : ""));
   }
 
-  /// Nothing if the request may be raced.
-  std::optional<EndpointStatus> reason_against(std::size_t i) const {
-    const RecordedRequest& request = all_[i];
-    const auto matches = [&](const std::string& pattern) {
-      return ::fnmatch(pattern.c_str(), request.name.c_str(), FNM_NOESCAPE) == 0;
-    };
-    if (std::ranges::any_of(source_of(request).skipped, matches)) return EndpointStatus::skipped;
-    if (!is_as_recorded(request, replayed_[i]))
-      return request.status < 400 ? EndpointStatus::not_replayed : EndpointStatus::refused;
-    if (replayed_[i].empties_table &&
-        std::ranges::count(all_, request.name, &RecordedRequest::name) > 1)
-      return EndpointStatus::resets;
-    if (request.status >= 400) return EndpointStatus::refused;
-    return std::nullopt;
+  LedgerKey key_of(std::size_t i) const { return ledger_key_of(all_[i], deployment_); }
+
+  void note_untested(std::size_t i, Gap obstacle) {
+    untested_.emplace_back(i, std::move(obstacle));
+    notes.unreplayed.insert(all_[i].name);
+    reports::add_endpoint(notes.endpoints, all_[i].name, EndpointStatus::not_replayed);
   }
 
-  bool is_writer(std::size_t i) const {
-    return all_[i].status < 400 && !all_[i].is_safe() && !replayed_[i].changed.empty();
+  /// The requests with one obstacle share a list of patterns that skip them.
+  void obstruct_untested() {
+    constexpr std::size_t most_patterns = 12;
+    std::map<std::string, deployment::Words> patterns;  // by the obstacle's text
+    for (const auto& [i, obstacle] : untested_) {
+      deployment::Words& known = patterns[obstacle.text];
+      if (known.size() < most_patterns)
+        deployment::add_once(known, json_quoted(skip_pattern_of(all_[i], replayed_[i])));
+    }
+    for (auto& [i, obstacle] : untested_) {
+      obstacle.remedy += fmt::format(" To leave such requests out, add {} to the load's `skip`.",
+                                     fmt::join(patterns.at(obstacle.text), ", "));
+      notes.ledger.obstruct(key_of(i), std::move(obstacle));
+    }
+  }
+
+  void note_reader(std::size_t i) {
+    notes.ledger.settle(key_of(i), LedgerStatus::held);
+    reports::add_endpoint(
+        notes.endpoints, all_[i].name,
+        replayed_[i].summary.has_succeeded ? EndpointStatus::only_reads : EndpointStatus::refused);
+  }
+
+  /// A refusal is usually what the recording was meant to show, but a crash is not, and neither is
+  /// the refusal that made a test fail.
+  bool is_failure(std::size_t i) const {
+    return all_[i].status >= 500 ||
+           (!all_[i].is_safe() && notes.failed_tests.contains(all_[i].recording));
+  }
+
+  /// Notes the result of each other request.
+  std::vector<RequestCase> cases_to_race() {
+    std::set<std::string> working;  // endpoints
+    std::set<std::string> writing;
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+      if (replayed_[i].summary.has_succeeded) working.insert(all_[i].name);
+      if (replayed_[i].summary.has_succeeded && replayed_[i].may_write())
+        writing.insert(all_[i].name);
+    }
+    RequestIndices alike;
+    RequestIndices unlike;  // They are raced too, but they stand for no other request.
+    RequestIndices without_store;
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+      const RecordedRequest& request = all_[i];
+      const ReplayedRequest& replayed = replayed_[i];
+      if (!request.is_http()) continue;
+      if (is_skipped(request)) {
+        notes.ledger.settle(key_of(i), LedgerStatus::excused);
+        reports::add_endpoint(notes.endpoints, request.name, EndpointStatus::skipped);
+      } else if (differences_[i]) {
+        note_untested(i, obstacle_of(differences_[i]));
+        if (replayed.summary.has_succeeded && replayed.uses_store()) unlike.push_back(i);
+      } else if (replayed.summary.has_succeeded) {
+        (replayed.uses_store() || !request.is_safe() ? alike : without_store).push_back(i);
+      } else if (is_failure(i) && !working.contains(request.name)) {
+        untested_.emplace_back(
+            i, Gap{GapKind::untested_request, "no request to the same endpoint succeeded",
+                   "Make one succeed, and record again."});
+        reports::add_endpoint(notes.endpoints, request.name, EndpointStatus::refused);
+      } else if (replayed.may_write() || (writing.contains(request.name) && replayed.uses_store() &&
+                                          request.status < 500)) {
+        alike.push_back(i);
+      } else {
+        note_reader(i);
+      }
+    }
+    sort_requests_without_store(without_store, alike);
+    std::vector<RequestCase> cases = cases_of(recording_, alike);
+    if (!unlike.empty()) std::ranges::move(cases_of(recording_, unlike), std::back_inserter(cases));
+    return cases;
+  }
+
+  /// Most are static files, which need no experiment of their own. But a request may also begin its
+  /// work after its response.
+  void sort_requests_without_store(const RequestIndices& indices, RequestIndices& to_race) {
+    std::set<std::string> endpoints;
+    directed::LoadNumbers numbers;
+    for (const std::size_t i : indices) {
+      if (endpoints.insert(all_[i].name).second) numbers.push_back(all_[i].number);
+    }
+    if (!numbers.empty() && replay_.leads_to_change(numbers, recording_.hints)) {
+      to_race.insert(to_race.end(), indices.begin(), indices.end());
+      std::ranges::sort(to_race);
+      return;
+    }
+    for (const std::size_t i : indices) note_reader(i);
+  }
+
+  bool find_state(std::size_t i) {
+    if (CancellationScope::is_cancelled()) return false;
+    const TestProgress::Phase phase(
+        progress_, fmt::format("finding what request {} of {} needs", i + 1, all_.size()));
+    const auto state = replay_.smallest_state(all_[i].number, replayed_[i], recording_.hints);
+    if (state) all_[i].needs = *state;
+    return state.has_value();
+  }
+
+  /// The first requests of all cases come before any further one.
+  void search_cases() {
+    chosen_.resize(cases_.size());
+    std::vector<std::size_t> failures(cases_.size());
+    const auto search = [&](std::size_t k, std::size_t i) {
+      if (failures[k] == most_searches_for_case) return;
+      if (find_state(i)) return chosen_[k].push_back(i);
+      ++failures[k];
+    };
+    std::size_t further = 0;
+    for (std::size_t rank = 0; rank < least_choices_of_case + most_further_choices; ++rank) {
+      for (std::size_t k = 0; k < cases_.size(); ++k) {
+        if (rank >= cases_[k].choices.size()) continue;
+        if (chosen_[k].size() < least_choices_of_case || further++ < most_further_choices)
+          search(k, cases_[k].choices[rank]);
+      }
+    }
+    for (std::size_t k = 0; k < cases_.size(); ++k) {
+      for (const std::size_t i : cases_[k].members) {
+        if (chosen_[k].empty() && replayed_[i].may_write() &&
+            std::ranges::count(cases_[k].choices, i) == 0)
+          search(k, i);
+      }
+    }
+  }
+
+  void note_case(const RequestCase& one, bool is_chosen) {
+    for (const std::size_t i : one.members) {
+      const ReplayedRequest& replayed = replayed_[i];
+      const bool has_succeeded = replayed.summary.has_succeeded;
+      if (is_chosen && has_succeeded)
+        reports::add_endpoint(notes.endpoints, all_[i].name, EndpointStatus::not_raced);
+      if (differences_[i]) continue;
+      if (!replayed.may_write()) {
+        note_reader(i);
+      } else if (is_chosen) {
+        notes.ledger.expect(key_of(i));
+        notes.awaited.push_back(
+            {key_of(i), all_[i].name, has_succeeded, !replayed.summary.changes.empty()});
+        reports::add_endpoint(notes.endpoints, all_[i].name, EndpointStatus::refused);
+      } else {
+        lacks_state = true;
+        note_untested(
+            i, {GapKind::untested_request,
+                "the same writes did not occur again after the requests that came before",
+                "They may depend on the time or on chance, so write a [[load]] that makes them."});
+      }
+    }
   }
 
   /// A refusal matters if it needs more than a success does, as that of the last place does.
   bool is_refused_for_state(const RecordedRequest& request) const {
-    return std::ranges::any_of(originals_, [&](std::size_t i) {
-      return all_[i].name == request.name && is_writer(i) &&
-             all_[i].needs.size() < request.needs.size();
-    });
-  }
-
-  void find_states() {
-    const directed::NeedHints hints = need_hints_of(all_, replayed_);
-    std::map<std::string, std::set<std::string>> branches;  // by endpoint
-    std::map<std::string, std::set<std::string>> bodies;    // by branch
-    std::map<std::string, std::size_t> searches;
-    for (std::size_t i = 0; i < all_.size() && !CancellationScope::is_cancelled(); ++i) {
-      RecordedRequest& request = all_[i];
-      if (!request.is_http()) continue;
-      const std::optional<EndpointStatus> reason = reason_against(i);
-      reports::add_endpoint(notes_.endpoints, request.name,
-                            reason.value_or(EndpointStatus::not_replayed));
-      const bool is_refusal = reason == EndpointStatus::refused && request.status < 500 &&
-                              !request.is_safe() && is_as_recorded(request, replayed_[i]);
-      std::set<std::string>& known = branches[request.name + (is_refusal ? " refused" : "")];
-      std::set<std::string>& sent = bodies[branches_[i]];
-      if ((reason && !is_refusal) || sent.contains(request.body) ||
-          sent.size() == (is_writer(i) ? most_requests_of_branch : 1) ||
-          (known.size() == most_branches_of_endpoint && !known.contains(branches_[i])) ||
-          ++searches[branches_[i]] > most_searches_for_branch)
-        continue;
-      const TestProgress::Phase phase(
-          progress_, fmt::format("finding what request {} of {} needs", i + 1, all_.size()));
-      const auto state = replay_.smallest_state(request.number, replayed_[i].summary, hints);
-      if (!state) continue;
-      request.needs = *state;
-      known.insert(branches_[i]);
-      sent.insert(request.body);
-      originals_.push_back(i);
-      if (!reason) reports::add_endpoint(notes_.endpoints, request.name, EndpointStatus::not_raced);
-    }
-    const std::vector<std::size_t> found = originals_;
-    originals_.clear();
-    std::ranges::copy_if(found, std::back_inserter(originals_),
-                         [&](std::size_t i) { return all_[i].status < 400; });
-    for (const std::size_t i : found) {
-      if (all_[i].status >= 400 && is_refused_for_state(all_[i])) originals_.push_back(i);
-    }
-  }
-
-  /// Without this, an endpoint would count as raced although most of what it does was not.
-  void note_lost_branches() {
-    std::set<std::string> known;
-    for (const std::size_t i : originals_) known.insert(branches_[i]);
-    std::map<std::string, std::size_t> lost;  // by endpoint
-    for (std::size_t i = 0; i < all_.size(); ++i) {
-      const std::optional<EndpointStatus> reason = reason_against(i);
-      const bool matters =
-          reason ? reason == EndpointStatus::not_replayed && !all_[i].is_safe() : is_writer(i);
-      if (all_[i].is_http() && matters && notes_.endpoints.contains(all_[i].name) &&
-          notes_.endpoints.at(all_[i].name) == EndpointStatus::not_raced &&
-          known.insert(branches_[i]).second)
-        ++lost[all_[i].name];
-    }
-    for (const auto& [name, count] : lost)
-      notes_.gaps.push_back(
-          {GapKind::not_tested,
-           fmt::format("{} of {}", reports::counted(count, "further case"), name)});
-  }
-
-  /// Returns the numbers of those that are raced. A request whose copy does not work stays as it
-  /// is.
-  std::set<std::size_t> choose_copies(deployment::SharedObjects& shared) {
-    std::map<std::size_t, std::size_t> copies;  // by the index of the original
-    std::map<std::size_t, std::vector<std::size_t>> variants;
-    std::set<std::string> varied;
-    for (const std::size_t i : originals_) {
-      copies[i] = shared.add_copy(all_[i].number);
-      if (is_writer(i) && varied.insert(kinds_[i]).second)
-        variants[i] = shared.add_variants(copies[i]);
-    }
-    const TestProgress::Phase phase(
-        progress_,
-        "moving " + reports::counted(originals_.size(), "request") + " to shared objects");
-    use(shared.requests);
-    std::map<std::string, std::set<std::size_t>> raced;  // by branch
-    std::set<std::size_t> all;
-    const auto works = [&](std::size_t number, std::size_t i) {
-      return replay_.is_alike(shared.at(number).needs, number, replayed_[i].summary);
+    const auto needs_less = [&](std::size_t i) {
+      return all_[i].name == request.name && replayed_[i].summary.has_succeeded &&
+             replayed_[i].may_write() && all_[i].needs.size() < request.needs.size();
     };
-    for (const std::size_t i : originals_) {
-      const std::size_t number = works(copies[i], i) ? copies[i] : all_[i].number;
-      const bool is_first = raced[branches_[i]].empty();
-      if (is_first || number == copies[i]) raced[branches_[i]].insert(number);
-      if (const auto limit = is_first && is_writer(i)
-                                 ? replay_.limit_of(shared.at(number).needs, number)
-                                 : std::nullopt)
-        all.insert(shared.add_refusal(number, limit->first, limit->second));
-    }
-    for (const auto& [i, numbers] : variants) {
-      if (raced[branches_[i]].size() > 1) continue;
-      const auto variant =
-          std::ranges::find_if(numbers, [&](std::size_t one) { return works(one, i); });
-      if (variant != numbers.end()) raced[branches_[i]].insert(*variant);
-    }
-    for (auto& [kind, numbers] : raced) all.merge(numbers);
-    return all;
+    return std::ranges::any_of(
+        chosen_, [&](const RequestIndices& one) { return std::ranges::any_of(one, needs_less); });
   }
 
-  RecordedRequests all_;
+  ReplayedRecording recording_;
+  RecordedRequests& all_ = recording_.requests;
+  std::vector<ReplayedRequest>& replayed_ = recording_.replayed;
   const deployment::Deployment& deployment_;
   directed::Replay& replay_;
   TestProgress& progress_;
-  RecordingNotes& notes_;
-  std::vector<ReplayedRequest> replayed_;  // one for each of `all_`, as the next two are
-  std::vector<std::string> kinds_;         // One request can stand in for another of its kind.
-  std::vector<std::string> branches_;      // A further field may lead to a further check.
-  std::vector<std::size_t> originals_;     // the indices of the chosen requests
+  std::vector<ReplayDifference> differences_;  // one for each of `all_`
+  std::vector<std::pair<std::size_t, Gap>> untested_;
+  std::vector<RequestCase> cases_;
+  std::vector<RequestIndices> chosen_;  // of each case, the requests whose state is known
 };
 
 }  // namespace
 
-RecordedRequests chosen_requests(RecordedRequests all, const deployment::Deployment& deployment,
-                                 directed::Replay& replay, TestProgress& progress,
-                                 RecordingNotes& notes) {
-  return RequestChoice(std::move(all), deployment, replay, progress, notes).choose();
+void note_unreplayed(const RecordedRequests& all, const deployment::Deployment& deployment,
+                     RecordingNotes& notes) {
+  for (const RecordedRequest& request : all) {
+    if (request.is_http())
+      notes.ledger.obstruct(ledger_key_of(request, deployment),
+                            {GapKind::untested_request, "the replay did not run to its end",
+                             "Fix the other problems that this report names, and test again."});
+  }
+}
+
+RecordedRequests chosen_requests(const RecordedRequests& all,
+                                 const deployment::Deployment& deployment, directed::Replay& replay,
+                                 TestProgress& progress, RecordingNotes& notes) {
+  auto choice = std::make_unique<RequestChoice>(all, deployment, replay, progress, notes);
+  bool is_replayed = choice->find_states();
+  // The late work of one request looks like a write of the next one, which that never repeats.
+  if (choice->lacks_state && replay.late_work == 0s && !CancellationScope::is_cancelled()) {
+    replay.late_work = patient_late_work;
+    choice = std::make_unique<RequestChoice>(all, deployment, replay, progress, notes);
+    is_replayed = choice->find_states();
+  }
+  if (!is_replayed) {
+    note_unreplayed(all, deployment, notes);
+    return {};
+  }
+  notes = std::move(choice->notes);
+  return choice->choose();
 }
 
 }  // namespace lockstep

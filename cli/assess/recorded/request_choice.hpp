@@ -1,6 +1,6 @@
 #pragma once
-// Chooses the recorded requests that are raced: a few for each endpoint and branch, with the
-// requests that they need, and on shared objects.
+// Chooses the recorded requests that are raced: some of each case, with the requests that they
+// need. Every request gets a result in the ledger, or waits for that of its case.
 
 #include "cli/assess/recorded/recording_notes.hpp"
 #include "cli/assess/test_progress.hpp"
@@ -9,8 +9,12 @@
 
 namespace lockstep {
 
+/// Gives each request an entry as not tested.
+void note_unreplayed(const deployment::RecordedRequests& all,
+                     const deployment::Deployment& deployment, RecordingNotes& notes);
+
 /// `all` must not be empty. The result has the same first number.
-deployment::RecordedRequests chosen_requests(deployment::RecordedRequests all,
+deployment::RecordedRequests chosen_requests(const deployment::RecordedRequests& all,
                                              const deployment::Deployment& deployment,
                                              directed::Replay& replay, TestProgress& progress,
                                              RecordingNotes& notes);

@@ -9,26 +9,28 @@
 #include <string>
 #include <vector>
 
-#include "harness/directed/races/unit_summary.hpp"
+#include "harness/directed/races/replayed_request.hpp"
 
 namespace lockstep::directed {
 
 using LoadNumbers = std::vector<std::size_t>;
 
-struct ReplayedRequest {
-  UnitSummary summary{};
-  std::set<std::string> changed{};    // tables and keys, without IDs
-  std::set<std::string> selectors{};  // the values by which its statements select rows
-  std::set<std::string> literals{};   // those, and the values that they write
-  std::set<std::string> cookies{};    // the names of those that it sets
-  bool empties_table = false;
-};
-
 /// What suggests that a request needs earlier ones. A load without an entry has none.
 struct NeedHints {
   std::map<std::size_t, LoadNumbers> certain{};
+  /// Those that gave it its cookies. A request may work without them, but then each of two copies
+  /// would begin a session of its own.
+  std::map<std::size_t, LoadNumbers> session{};
   std::map<std::size_t, LoadNumbers> likely{};
-  LoadNumbers with_effect{};  // all requests that change data or cookies
+  LoadNumbers with_effect{};  // all requests that may change data or cookies
+  std::set<std::size_t> refused{};
+};
+
+/// What happens if a request is sent several times.
+struct RepeatResults {
+  bool have_effect = true;  // The second changes as much as the first.
+  /// If it succeeds a few times and is then refused: how often, and with which status.
+  std::optional<std::pair<std::size_t, int>> limit{};
 };
 
 class Replay {
@@ -41,25 +43,37 @@ class Replay {
 
   /// One result for each load; none if `obstacle` says why.
   std::vector<ReplayedRequest> send_all(const LoadNumbers& loads);
-  /// Whether the request has the same status and makes the same writes after only those others.
-  bool is_alike(const LoadNumbers& state, std::size_t load, const UnitSummary& recorded);
-  /// Returns nothing if no state gives the request its status.
-  std::optional<LoadNumbers> smallest_state(std::size_t load, const UnitSummary& recorded,
+  /// Sends the first requests with another seed, and sets ReplayedResponse::varying.
+  void find_varying_terms(const LoadNumbers& loads, std::vector<ReplayedRequest>& replayed);
+  /// Whether the programs change data while or after they serve these requests.
+  bool leads_to_change(const LoadNumbers& loads, const NeedHints& hints);
+
+  /// How much the request after only those others is like `recorded`. If one of `wanted` is refused
+  /// there, the request may have lost its session.
+  Likeness likeness(const LoadNumbers& state, std::size_t load, const ReplayedRequest& recorded,
+                    const LoadNumbers& wanted);
+  /// Whether the request has its full effect there, and all of `wanted` succeed.
+  bool has_effect_after(const LoadNumbers& state, std::size_t load, const ReplayedRequest& recorded,
+                        const LoadNumbers& wanted);
+  /// Returns nothing if no state gives the request its status and its changes.
+  std::optional<LoadNumbers> smallest_state(std::size_t load, const ReplayedRequest& recorded,
                                             const NeedHints& hints);
-  /// If the request succeeds a few times and is then refused: how often, and with which status.
-  std::optional<std::pair<std::size_t, int>> limit_of(LoadNumbers state, std::size_t load);
+  RepeatResults repeats_of(LoadNumbers state, std::size_t load);
 
   Duration late_work{};  // see Order
   std::string obstacle;
   bool has_seen_lock = false;
 
  private:
-  enum class Likeness : std::uint8_t { none, same_status, same_writes };
+  class StateSearch;
 
-  Outcome run(const LoadNumbers& loads, std::size_t uncompared);
-  Likeness likeness(const LoadNumbers& state, std::size_t load, const UnitSummary& recorded);
-  LoadNumbers without_needless(LoadNumbers state, std::size_t load, const UnitSummary& recorded,
-                               const NeedHints& hints, Likeness wanted);
+  Order order_of(const LoadNumbers& loads, std::size_t uncompared) const;
+  Outcome run(const Order& order, bool is_fresh = false);
+  Outcome run_after(LoadNumbers state, std::size_t load, bool is_fresh = false);
+  /// Empty if the run has no data.
+  std::vector<ReplayedRequest> requests_in(const Outcome& outcome);
+  Likeness likeness_in(const Outcome& outcome, const ReplayedRequest& recorded,
+                       const LoadNumbers& wanted);
 
   Experiments& fresh_;
   std::unique_ptr<Experiments> batch_;

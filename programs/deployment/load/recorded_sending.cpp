@@ -131,7 +131,7 @@ void LoadGenerator::add_recording(std::size_t load, const EventLog& log,
     request.recording = load + 1;
     request.name = endpoint_of(request);
   }
-  evidence.recorded = recorded_text({std::move(requests)});
+  evidence.recorded = recorded_text({.requests = std::move(requests), .writes_responses = true});
   evidence.failures = progress.failures_of_tests;
 }
 

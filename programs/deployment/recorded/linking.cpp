@@ -10,6 +10,7 @@
 #include "formats/text/utf8.hpp"
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/load/web_text.hpp"
+#include "programs/deployment/recorded/recorded_response.hpp"
 #include "programs/deployment/recorded/response_values.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -49,6 +50,9 @@ RecordedRequest request_of(const Exchange& exchange, std::size_t number) {
                                        : name == "referer"     ? split_once(value, '?').first
                                                                : value);
   }
+  if (request.is_http()) request.response = terms_of_recorded(exchange.response);
+  if (const std::string* const type = value_in(exchange.response.headers, "content-type"))
+    request.media_type = *type;
   if (request.status == 304) request.status = 200;
   const std::string* const location = value_in(exchange.response.headers, "location");
   if (request.status / 100 == 3 && location != nullptr)

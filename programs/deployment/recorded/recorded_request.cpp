@@ -21,7 +21,7 @@ using OrderedJson = nlohmann::ordered_json;
 constexpr int version_of_recorded_text = 1;
 constexpr std::size_t highest_load_number = 20 * most_recorded_requests;
 
-std::string line_of(const RecordedRequest& request) {
+std::string line_of(const RecordedRequest& request, bool with_response) {
   OrderedJson json{{"load", request.number},
                    {"name", request.name},
                    {"recording", request.recording},
@@ -45,6 +45,8 @@ std::string line_of(const RecordedRequest& request) {
     json["links"].push_back({{"from", link.source}, {"at", link.selector}, {"or", link.fallback}});
   if (!request.needs.empty()) json["needs"] = request.needs;
   if (!request.changes.empty()) json["changes"] = request.changes;
+  if (with_response && request.response) json["response"] = *request.response;
+  if (with_response) json["type"] = request.media_type;
   return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
 }
 
@@ -66,6 +68,8 @@ RecordedRequest request_in(const OrderedJson& json) {
                           .is_raced = json.at("raced")};
   for (const OrderedJson& link : json.value("links", OrderedJson::array()))
     request.links.push_back({link.at("from"), link.at("at"), link.at("or")});
+  if (json.contains("response")) request.response = json.at("response").get<Words>();
+  request.media_type = json.value("type", "");
   return request;
 }
 
@@ -106,7 +110,8 @@ std::string recorded_text(const RecordedLoads& loads) {
   std::string text =
       OrderedJson{{"version", version_of_recorded_text}, {"once", loads.is_sent_once}}.dump() +
       "\n";
-  for (const RecordedRequest& request : loads.requests) text += line_of(request);
+  for (const RecordedRequest& request : loads.requests)
+    text += line_of(request, loads.writes_responses);
   return text;
 }
 

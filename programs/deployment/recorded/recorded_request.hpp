@@ -2,6 +2,7 @@
 // The requests of a HAR file or of a team's tests, and their text in a scenario. A value that came
 // from an earlier response is a link to it. docs/decisions/0039-recorded-loads.md has the method.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,6 +50,9 @@ struct RecordedRequest {
   std::vector<std::size_t> needs{};    // the requests that bring about its state, in their order
   std::vector<std::string> changes{};  // tables and keys
   bool is_raced = true;                // Otherwise it is sent only for those that need it.
+  /// The result of terms_of_recorded. It may have secrets, so no scenario gets it.
+  std::optional<std::vector<std::string>> response{};
+  std::string media_type{};  // of that response; no scenario gets it either
 
   bool is_http() const { return method != sql_method && method != redis_method; }
   bool is_safe() const { return method == "GET" || method == "HEAD"; }
@@ -61,6 +65,7 @@ struct RecordedLoads {
   RecordedRequests requests{};  // in the order of their numbers
   /// One sender goes through them once, because nothing could be checked under a fault.
   bool is_sent_once = false;
+  bool writes_responses = false;  // to their text, which must then never be saved
 };
 
 /// "/orders/*/*" tells a redirect to an order from one to the login, whatever its ID is.

@@ -5,6 +5,7 @@
 #include <ranges>
 #include <span>
 
+#include "core/sorting.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/deployment/recorded/request_values.hpp"
 #include "programs/deployment/text.hpp"
@@ -13,6 +14,7 @@ namespace lockstep::deployment {
 namespace {
 
 constexpr std::size_t most_varied_fields = 3;
+constexpr std::size_t most_rivals_with_other_value = 12;
 
 /// The same number means different things in different fields.
 std::string key_of(const RequestValue& value) {
@@ -48,6 +50,43 @@ void note_differences(const RecordedRequest& own, const RecordedRequest& other,
 
 std::string varied(const std::string& text) {
   return has_part(text, "@") ? "b" + text : text + "b";
+}
+
+bool is_one_hidden_value(const std::string& text) {
+  return text.starts_with(hidden_mark) && text.find('}') == text.size() - 1;
+}
+
+/// An application may check the format of a key, so a UUID and a number keep theirs. The real value
+/// may be a secret, so the result takes only its layout.
+std::string other_value(const std::string& text, std::string real, std::size_t number) {
+  const bool is_hexadecimal =
+      is_distinctive(real) &&
+      real.find_first_not_of("0123456789abcdefABCDEF-") == std::string::npos;
+  if (!is_hexadecimal && !protocols::is_decimal(real)) return varied(text);
+  constexpr std::size_t longest_plain_number = 3;
+  if (text == real && real.size() <= longest_plain_number)
+    return std::to_string(number_in<int>(real).value_or(0) + 1);
+  const std::string digits = std::to_string(number);
+  for (std::size_t i = 0; i < real.size(); ++i) {
+    char& c = real[real.size() - 1 - i];
+    if (c != '-')
+      c = i < digits.size() && i + 1 < real.size() ? digits[digits.size() - 1 - i] : '8';
+  }
+  constexpr std::size_t version_of_uuid = 14;  // RFC 9562, section 4.2
+  if (std::ranges::count(real, '-') == 4 && real.size() > version_of_uuid)
+    real[version_of_uuid] = '4';
+  return real;
+}
+
+bool may_tell_requests_apart(const RequestValue& value, const std::string& real,
+                             const RecordedRequest& request) {
+  if (value.has_placeholder() && !is_one_hidden_value(value.value)) return false;
+  if (value.part == RequestValue::Part::header) {
+    const std::string& header = request.headers[value.header].first;
+    if (is_any_of(header, {"referer", "cookie", "authorization"})) return false;
+  }
+  if (value.is_piece || value.part == RequestValue::Part::path) return is_distinctive(real);
+  return !value.is_bare || protocols::is_decimal(real);
 }
 
 }  // namespace
@@ -127,6 +166,7 @@ std::size_t SharedObjects::add_copy(std::size_t number) {
     const RecordedRequest* const stand_in = stand_in_for(earlier, mapping);
     const RecordedRequest copy =
         stand_in != nullptr ? *stand_in : at(add(mapped(earlier, mapping), kind_of(earlier)));
+    if (stand_in == nullptr) originals_.try_emplace(copy.number, need);
     mapping.numbers[need] = copy.number;
     mapping.visitors.try_emplace(earlier.visitor, copy.visitor);
     note_differences(earlier, copy, mapping.values);
@@ -134,7 +174,51 @@ std::size_t SharedObjects::add_copy(std::size_t number) {
   }
   RecordedRequest copy = mapped(original, mapping);
   aim_at_first_object(copy, mapping);
-  return add(std::move(copy), kind_of(original));
+  return originals_.try_emplace(add(std::move(copy), kind_of(original)), number).first->first;
+}
+
+bool SharedObjects::is_same_as_recorded(std::size_t copy, std::size_t recorded) {
+  const RecordedRequest& one = at(copy);
+  const RecordedRequest& other = at(recorded);
+  std::vector<std::size_t> needs;
+  for (const std::size_t need : one.needs) needs.push_back(originals_.at(need));
+  std::ranges::sort(needs);
+  return std::tie(one.target, one.headers, one.body, needs) ==
+         std::tie(other.target, other.headers, other.body, other.needs);
+}
+
+/// A token from an earlier response, such as that of a form, may be valid only once.
+std::size_t SharedObjects::add_with_new_source(RecordedRequest request, std::size_t source) {
+  const std::size_t again = add(at(source), "again");
+  for (Link& link : request.links) {
+    if (link.source == source) link.source = again;
+  }
+  request.needs.push_back(again);
+  return add(std::move(request), "");
+}
+
+std::vector<std::size_t> SharedObjects::add_rivals(std::size_t number) {
+  const RecordedRequest original = at(number);
+  std::vector<ValueChange> changes;
+  for (const RequestValue& value : values_of(original)) {
+    const std::string real = fill_in(value.value, hidden_);
+    if (may_tell_requests_apart(value, real, original))
+      changes.push_back({value, other_value(value.value, real, number)});
+  }
+  sort_stably_by(changes, [&](const ValueChange& one) {
+    return std::pair(one.place.is_piece, !is_distinctive(fill_in(one.place.value, hidden_)));
+  });
+  std::vector<std::size_t> numbers;
+  for (const ValueChange& change : changes | std::views::take(most_rivals_with_other_value)) {
+    RecordedRequest rival = original;
+    change_values(rival, {change});
+    numbers.push_back(add(std::move(rival), ""));
+  }
+  for (const std::size_t need : original.needs | std::views::reverse) {
+    if (std::ranges::count(original.links, need, &Link::source) > 0)
+      numbers.push_back(add_with_new_source(original, need));
+  }
+  return numbers;
 }
 
 std::size_t SharedObjects::add_refusal(std::size_t number, std::size_t successes, int status) {

@@ -78,7 +78,7 @@ class Suite(Case):
         self.assertEqual(
             {one["endpoint"]: one["status"] for one in result["coverage"]["endpoints"]},
             {"POST /login": "raced", "POST /notes": "raced", "POST /notes/{id}/rename": "raced",
-             "POST /notes/{id}/tag": "raced", "POST /reset": "resets",
+             "POST /notes/{id}/tag": "raced", "POST /reset": "raced",
              "DELETE /notes/{note}": "unreached"})
         again = self.result("--faults", "none")
         self.assertEqual([one["result"] for one in again["saved_findings"]], ["fails"])
@@ -172,6 +172,97 @@ class Visit(Case):
         self.assertEqual(done.returncode, 65)
         self.assertIn("visit.har", done.stderr)
         self.assertNotIn("Planted", done.stderr)
+
+
+class Choice(Case):
+    """Each visit of wallet.py has races that only the right choice of its requests shows."""
+
+    def call(self, line, body=None, response=None, **headers):
+        method, target = line.split()
+        text = response if isinstance(response, str) else json.dumps(response or {"ok": True})
+        cookie = headers.pop("set_cookie", None)
+        return {
+            "request": {
+                "method": method, "url": "http://localhost:8000" + target,
+                "headers": [{"name": name.replace("_", "-"), "value": value}
+                            for name, value in headers.items()],
+                **({"postData": {"mimeType": "application/json", "text": json.dumps(body)}}
+                   if body else {})},
+            "response": {"status": 200, "content": {"text": text},
+                         "headers": [{"name": "Set-Cookie", "value": cookie}] if cookie else []}}
+
+    def outcome(self, entries, app="", load=""):
+        (self.app / "visit.har").write_text(json.dumps({"log": {"entries": entries}}))
+        (self.app / "lockstep.toml").write_text(f"""
+            services.cache = "redis"
+            test = {{ serializable = true, faults = "none" }}
+            [app]
+            command = "/usr/bin/python3 wallet.py"
+            replicas = 2
+            ready.port = 8000
+            {app}
+            [[load]]
+            har = "visit.har"
+            {load}""")
+        return self.result("--findings", "none")
+
+    def assert_races(self, entries, endpoints):
+        self.assertEqual(sorted(self.races_in(self.outcome(entries))),
+                         sorted(f"{endpoint} with itself" for endpoint in endpoints))
+        fixed = self.outcome(entries, 'env.FIXED = "1"')
+        self.assertEqual(fixed["status"], "pass", fixed["summary"])
+
+    def test_a_request_whose_repeat_is_ignored_gets_a_rival_with_another_key(self):
+        first, second = (f"{digit * 8}-7a4d-4e9b-b6c2-1d5e8f0a9c37" for digit in "12")
+        self.assert_races([
+            self.call("POST /add/pair", Idempotency_Key=first),
+            self.call("POST /add/pair", Idempotency_Key=first),
+            self.call("POST /add/pair", Idempotency_Key=second),
+            self.call("POST /add/header", Idempotency_Key=first),
+            self.call(f"POST /add/query?once={first}"),
+            self.call("GET /form", response={"nonce": "5e8f0a9c377a4d4e"}),
+            self.call("POST /add/form", {"nonce": "5e8f0a9c377a4d4e"})],
+            ["POST /add/pair", "POST /add/header", "POST /add/query", "POST /add/form"])
+
+    def test_no_case_and_no_body_of_a_short_visit_is_left_out(self):
+        fields = "name city street phone title theme language credit".split()
+        self.assert_races([
+            *(self.call("POST /profile", {field: 2}) for field in fields),
+            *(self.call("POST /withdraw", {"amount": amount}) for amount in (1, 2, 3, 60)),
+            self.call("GET /click"), self.call("GET /pixel"), self.call("GET /logo")],
+            ["POST /profile", "POST /withdraw", "GET /click", "GET /pixel"])
+
+    def test_two_copies_keep_a_session_that_the_request_does_not_need(self):
+        session = "sid=9f2c41d07be35a68"
+        self.assert_races([self.call("GET /", set_cookie=session),
+                           self.call("POST /spend", Cookie=session)], ["POST /spend"])
+
+    def test_two_users_who_met_in_the_recording_meet_in_a_race(self):
+        ann, bob = "sid=9f2c41d07be35a68", "sid=0c1d4e07f3b9a5c6"
+        self.assert_races([
+            self.call("GET /", set_cookie=ann), self.call("POST /vote", Cookie=ann),
+            self.call("GET /", set_cookie=bob), self.call("POST /vote", Cookie=bob)],
+            ["POST /vote"])
+
+    def test_an_error_with_the_status_of_a_success_forbids_a_pass(self):
+        entries = [
+            self.call("POST /profile", {"name": 2}),
+            self.call("POST /ticket", response={"id": 417, "code": "qzvbnmkw", "at": "8 Jan 2020"}),
+            self.call("POST /expired/flag"),
+            self.call("POST /expired/logged"),
+            self.call("GET /expired/page", response="<h1>Wallet</h1><p>You got your bonus.</p>"),
+            self.call("GET /missing")]
+        result = self.outcome(entries)
+        self.assertEqual(result["status"], "unknown")
+        self.assertEqual(
+            {one["endpoint"] for one in result["coverage"]["endpoints"]
+             if one["status"] == "not-replayed"},
+            {"POST /expired/flag", "GET /expired/page", "GET /missing"})
+        skipped = 'skip = ["*/flag", "*/page", "GET /missing"%s]'
+        result = self.outcome(entries, load=skipped % "")
+        self.assertEqual(result["status"], "unknown")
+        self.assertIn("POST /expired/logged (request 4)", result["summary"])
+        self.assertEqual(self.outcome(entries, load=skipped % ', "*/logged"')["status"], "pass")
 
 
 class Login(Case):
