@@ -21,14 +21,14 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from accuracy_cases import read_cases
-from accuracy_page import table_of, write_table
+from accuracy_page import table_of, table_of_applications, write_table
 from accuracy_scores import (
     Grade,
     Json,
     Score,
+    application_counts_of,
     counts_of,
     grade,
-    is_generated,
     is_wrong_program,
     seconds_to_bug,
     shows_function,
@@ -36,6 +36,9 @@ from accuracy_scores import (
 )
 
 CORPUS = Path(__file__).resolve().parent.parent / "tests/accuracy"
+PAGE = Path(__file__).with_name("README.md")
+KNOWN, LOCKS, APPLICATIONS = "Known cases", "Generated locks", "Generated applications"
+GENERATED = {"generated": LOCKS, "applications": APPLICATIONS}  # by their directories
 
 
 class NoResult(Exception):
@@ -155,11 +158,19 @@ def drawn(cases: list[Json], count: int, seed: int) -> list[Json]:
     return [case for case in cases if case["name"] in names[:count]]
 
 
+def all_files() -> list[Path]:
+    generators = [CORPUS / kind / "cases.py" for kind in GENERATED]
+    return [*sorted(CORPUS.glob("*/cases.toml")), *generators]
+
+
+def group_of(case: Json) -> str:
+    return GENERATED.get(case["kind"], KNOWN)
+
+
 def selected_cases(options: argparse.Namespace) -> list[Json]:
-    files = options.files or [*sorted(CORPUS.glob("*/cases.toml")), CORPUS / "generated/cases.py"]
     cases = [
         case
-        for case in read_cases(files)
+        for case in read_cases(options.files or all_files())
         if any(part in f"{case['kind']}/{case['name']}" for part in options.only)
         and (not options.sample or "sample" in case)
     ]
@@ -172,15 +183,16 @@ def start_worker(scratch: str) -> None:
     tempfile.tempdir = scratch
 
 
-def print_row(one: Score) -> None:
+def print_row(one: Score, width: int) -> None:
     remark = f"{one.grade}: {one.reason}" if one.reason else one.grade
     if one.shows_function is False:
         remark += "; the faulty function is not shown"
-    print(f"{one.case['name']:48}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
+    print(f"{one.case['name']:{width}}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
 
 
 def score_all(cases: list[Json], options: argparse.Namespace) -> list[Score]:
-    print(f"{'Case':48}{'Status':8}{'CPU s':>5}  Grade", flush=True)
+    width = max(len(case["name"]) for case in [*cases, {"name": "Case"}]) + 2
+    print(f"{'Case':{width}}{'Status':8}{'CPU s':>5}  Grade", flush=True)
     jobs = max(options.jobs, 1)
     with (
         tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch,
@@ -189,7 +201,7 @@ def score_all(cases: list[Json], options: argparse.Namespace) -> list[Score]:
         Path(scratch).chmod(0o755)
         futures = [pool.submit(score, options, case) for case in cases]
         for future in futures:
-            print_row(future.result())
+            print_row(future.result(), width)
     return [future.result() for future in futures]
 
 
@@ -206,16 +218,30 @@ def parse_arguments() -> argparse.Namespace:
     add("--random", action=argparse.BooleanOptionalAction, help="compare with random faults")
     add("--save", type=Path, metavar="DIR", help="keep the results there, and continue from them")
     add("--restart", action="store_true", help="ignore the saved results")
-    add("--page", action="store_true", help="write the table in bench/README.md")
+    add("--page", action="store_true", help="write the tables in bench/README.md")
     add("-j", "--jobs", type=int, default=len(os.sched_getaffinity(0)), help="cases at a time")
     options = parser.parse_intermixed_args()
     if not options.lockstep.is_file():
         parser.error(f"{options.lockstep} does not exist")
-    if options.page and (options.files or options.sample or options.draw or options.only != [""]):
-        parser.error("--page needs all cases")
+    is_whole = options.only in ([""], ["applications/"]) and options.draw is None
+    if options.page and (options.files or options.sample or not is_whole):
+        parser.error("--page needs all cases, or all of --only applications/")
     options.build = hashlib.sha256(options.lockstep.read_bytes()).hexdigest()
     options.lockstep = str(options.lockstep.resolve())
     return options
+
+
+def report(scores: list[Score], writes_page: bool) -> None:
+    counts = {}
+    for title in KNOWN, LOCKS, APPLICATIONS:
+        if group := [one for one in scores if group_of(one.case) == title]:
+            counts[title] = (application_counts_of if title == APPLICATIONS else counts_of)(group)
+            print("", title, *summary_of(group, counts[title]), sep="\n")
+    if writes_page:
+        write_table(PAGE, "applications", table_of_applications(counts[APPLICATIONS]))
+    if writes_page and KNOWN in counts:
+        rounds = tomllib.loads((CORPUS / "first_sight.toml").read_text())["round"]
+        write_table(PAGE, "accuracy", table_of(counts[KNOWN], counts[LOCKS], rounds))
 
 
 def main() -> int:
@@ -231,15 +257,7 @@ def main() -> int:
         if options.save:
             print("\nThe finished cases are saved. Repeat the command to continue.")
         return 130
-    known = [one for one in scores if not is_generated(one.case)]
-    generated = [one for one in scores if is_generated(one.case)]
-    for title, group in ("Known cases", known), ("Generated cases", generated):
-        if group:
-            print("", title, *summary_of(group), sep="\n")
-    if options.page:
-        rounds = tomllib.loads((CORPUS / "first_sight.toml").read_text())["round"]
-        table = table_of(counts_of(known), counts_of(generated), rounds)
-        write_table(Path(__file__).with_name("README.md"), table)
+    report(scores, options.page)
     expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
     surprises = [one for one in scores if one.surprise(expected)]
     for one in surprises:

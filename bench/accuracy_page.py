@@ -1,18 +1,17 @@
-"""Writes the table of accuracy in bench/README.md."""
+"""Writes the tables of accuracy in bench/README.md."""
 
 import re
+import sys
 from pathlib import Path
 
-from accuracy_scores import Count, Json
-
-BLOCK = re.compile(r"(?<=<!-- accuracy -->\n).*?(?=<!-- /accuracy -->)", re.DOTALL)
+from accuracy_scores import Count, Json, share_of
 
 
 def table_of(known: list[Count], generated: list[Count], rounds: list[Json]) -> str:
     """A figure at first sight is the sum of the rounds that measured it."""
     columns = [{name: f"{n} of {total}" for name, n, total in one} for one in (known, generated)]
     names = dict.fromkeys(name for one in [*columns, *rounds] for name in one if name != "cases")
-    lines = ["| | Known cases | Generated cases | At first sight |", "|---|---|---|---|"]
+    lines = ["| | Known cases | Generated locks | At first sight |", "|---|---|---|---|"]
     for name in names:
         figures = [one[name] for one in rounds if name in one]
         fresh = " of ".join(str(sum(column)) for column in zip(*figures, strict=True))
@@ -22,5 +21,15 @@ def table_of(known: list[Count], generated: list[Count], rounds: list[Json]) -> 
     return "\n".join(lines) + "\n"
 
 
-def write_table(page: Path, table: str) -> None:
-    page.write_text(BLOCK.sub(lambda _: table, page.read_text()))
+def table_of_applications(counts: list[Count]) -> str:
+    lines = ["| | Generated applications | Share |", "|---|---|---|"]
+    lines += [f"| {name} | {n} of {total} | {share_of(n, total)} |" for name, n, total in counts]
+    return "\n".join(lines) + "\n"
+
+
+def write_table(page: Path, mark: str, table: str) -> None:
+    block = re.compile(f"(?<=<!-- {mark} -->\n).*?(?=<!-- /{mark} -->)", re.DOTALL)
+    text, replaced = block.subn(lambda _: table, page.read_text())
+    if not replaced:
+        sys.exit(f"error: {page} has no block <!-- {mark} --> for the table")
+    page.write_text(text)

@@ -57,10 +57,6 @@ def is_wrong_program(case: Json) -> bool:
     return "bug" in case["accepted"] and "pass" not in case["accepted"]
 
 
-def is_generated(case: Json) -> bool:
-    return bool(case["kind"] == "generated")
-
-
 def bugs_in(result: Json) -> list[Json]:
     return [finding for finding in result["findings"] if finding["kind"] == "bug"]
 
@@ -127,9 +123,27 @@ def counts_of(scores: list[Score]) -> list[Count]:
     return counts
 
 
-def summary_of(scores: list[Score]) -> list[str]:
+def application_counts_of(scores: list[Score]) -> list[Count]:
+    """A race without an invariant is a RISK, so these figures treat a BUG and a RISK alike."""
+    wrong = [one.status for one in scores if is_wrong_program(one.case)]
+    right = [one.status for one in scores if not is_wrong_program(one.case)]
+    counts = [
+        (Grade.FALSE_PASS.value, wrong.count("pass"), len(wrong)),
+        (Grade.UNKNOWN.value, (wrong + right).count("unknown"), len(scores)),
+        ("right programs reported", right.count("bug") + right.count("risk"), len(right)),
+    ]
+    if missing := sum(one.grade == Grade.NO_RESULT for one in scores):
+        counts.append((Grade.NO_RESULT, missing, len(scores)))
+    return counts
+
+
+def share_of(count: int, total: int) -> str:
+    return f"{count / total:.1%}" if total else "not measured"
+
+
+def summary_of(scores: list[Score], counts: list[Count]) -> list[str]:
     wrong = [one for one in scores if is_wrong_program(one.case)]
-    lines = [f"{name:16}{count:4} of {total}" for name, count, total in counts_of(scores)]
+    lines = [f"{name:24}{n:4} of {total} ({share_of(n, total)})" for name, n, total in counts]
     lines.append(f"CPU time: {sum(one.cpu_seconds for one in scores):.0f} s")
     if times := [one.seconds_to_bug for one in wrong if one.seconds_to_bug is not None]:
         lines.append(f"Median CPU time to a bug: {statistics.median(times):.1f} s")

@@ -241,6 +241,14 @@ foreach(cases IN LISTS accuracy_cases)
 endforeach()
 lockstep_script_test(Accuracy.TheSampleGetsItsStatus/generated accuracy 600 accuracy/sample.sh
   $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/generated/cases.py)
+lockstep_script_test(Accuracy.TheSampleGetsItsStatus/applications accuracy 600 accuracy/sample.sh
+  $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/applications/cases.py)
+foreach(store redis postgres)
+  lockstep_script_test(Accuracy.BruteForceConfirmsTheLabels/${store} accuracy 900
+    accuracy/applications/labels_test.py SLOW ${store})
+endforeach()
+lockstep_script_test(Accuracy.BruteForceConfirmsTheLabels/mariadb real 900
+  accuracy/applications/labels_test.py mariadb)
 lockstep_script_test(Accuracy.AMarginIsJustBelowTheTrueOne/longer-lease accuracy 300
   accuracy/margins/margins_test.py $<TARGET_FILE:lockstep> longer-lease)
 lockstep_script_test(Accuracy.AMarginIsJustBelowTheTrueOne/all accuracy 1800

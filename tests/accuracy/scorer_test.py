@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """Tests bench/accuracy.py with prepared results, and checks that the corpus has all its answers."""
 
+import itertools
 import json
 import re
+import runpy
 import subprocess
 import sys
 import tempfile
@@ -15,8 +17,8 @@ BENCH = CORPUS.parents[1] / "bench"
 sys.path.insert(0, str(BENCH))
 
 from accuracy_cases import read_cases  # noqa: E402
-from accuracy_page import table_of  # noqa: E402
-from accuracy_scores import Grade, Score, grade  # noqa: E402
+from accuracy_page import table_of, table_of_applications, write_table  # noqa: E402
+from accuracy_scores import Grade, Score, application_counts_of, grade  # noqa: E402
 
 WRONG = {"name": "wrong", "accepted": ["bug"], "statements": ["GET count", "SET count"],
          "anomalies": ["lost-update"], "mechanisms": ["no-lock"], "must_not_name": ["hits"]}
@@ -41,6 +43,27 @@ class Page(unittest.TestCase):
         self.assertIn("| bugs found | 7 of 7 | 1 of 5 | 4 of 6 |", table)
         self.assertIn("| false BUG | 0 of 9 | not measured | not measured |", table)
         self.assertIn("| working fix | not measured | not measured | 1 of 3 |", table)
+
+    def test_applications_count_false_passes_unknowns_and_reported_right_programs(self):
+        wrong, right = {"accepted": ["bug", "risk"]}, {"accepted": ["pass"]}
+        scores = [Score(case, grade(case, result(status))[0], status=status)
+                  for case, statuses in [(wrong, "bug risk pass unknown"),
+                                         (right, "pass pass pass bug risk unknown")]
+                  for status in statuses.split()]
+        self.assertEqual(table_of_applications(application_counts_of(scores)).splitlines()[2:],
+                         ["| false PASS | 1 of 4 | 25.0% |", "| UNKNOWN | 2 of 10 | 20.0% |",
+                          "| right programs reported | 2 of 6 | 33.3% |"])
+        scores.append(Score(wrong, Grade.NO_RESULT))
+        self.assertEqual(application_counts_of(scores)[-1], ("no result", 1, 11))
+
+    def test_each_table_replaces_only_its_own_block(self):
+        page = Path(self.enterContext(tempfile.TemporaryDirectory())) / "README.md"
+        page.write_text((BENCH / "README.md").read_text())
+        for mark in "accuracy", "applications":
+            write_table(page, mark, f"new {mark}\n")
+        for mark in "accuracy", "applications":
+            self.assertIn(f"<!-- {mark} -->\nnew {mark}\n<!-- /{mark} -->", page.read_text())
+        self.assertRaises(SystemExit, write_table, page, "missing", "")
 
 
 class Grades(unittest.TestCase):
@@ -153,14 +176,39 @@ class Corpus(unittest.TestCase):
                     self.assertIsNone(re.search(pattern, ""), case["name"])
 
     def test_each_program_has_a_case(self):
-        programs = set(CORPUS.glob("*/*/")) - set(CORPUS.glob("generated/*/"))
+        programs = {one for one in CORPUS.glob("*/*/") if not (one.parent / "cases.py").exists()}
         self.assertEqual({case["directory"] for case in self.cases}, programs)
 
     def test_each_expected_failure_has_a_case(self):
-        names = {case["name"] for case in self.cases + self.generated}
+        names = {case["name"] for case in self.cases + self.generated + Applications.cases}
         expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
         self.assertEqual(set(expected) - names, set())
         self.assertEqual(set(expected.values()) - set(Grade), set())
+
+
+class Applications(unittest.TestCase):
+    cases = read_cases([CORPUS / "applications/cases.py"])
+    generator = runpy.run_path(str(CORPUS / "applications/cases.py"))
+
+    def test_the_cases_are_many_and_mostly_cheap(self):
+        cheap = [case for case in self.cases if "/redis/" in case["name"]]
+        self.assertGreaterEqual(len(self.cases), 300)
+        self.assertGreaterEqual(len(cheap), len(self.cases) * 0.8)
+        self.assertEqual(sum("sample" in case for case in self.cases), 6)
+        self.assertEqual(sum("sample" in case for case in cheap), 6)
+
+    def test_every_possible_pair_of_choices_occurs(self):
+        designs, dimensions = self.generator["designs"](), self.generator["DIMENSIONS"]
+        for names in itertools.combinations(dimensions, 2):
+            possible = {pair for pair in itertools.product(*map(dimensions.get, names))
+                        if self.generator["is_possible"](dict(zip(names, pair)))}
+            self.assertEqual({tuple(map(one.get, names)) for one in designs}, possible, names)
+
+    def test_twins_differ_only_in_their_guard(self):
+        for wrong, right in zip(self.cases[::2], self.cases[1::2], strict=True):
+            self.assertEqual((wrong["accepted"], right["accepted"]), (["bug", "risk"], ["pass"]))
+            guards = [f" {one['name'].split('/')[1]} " for one in (wrong, right)]
+            self.assertEqual(wrong["prepare"].replace(*guards), right["prepare"])
 
 
 unittest.main()
