@@ -16,7 +16,13 @@ struct DataDifference {
   std::string object;
   std::string expected;  // in the control run
   std::string actual;
+  /// What accepts this difference and no other: the fields that these texts show, as
+  /// `object.field`, or else the object.
+  std::vector<std::string> names{};
 };
+
+/// Of the differences of one run.
+constexpr std::size_t most_shown_differences = 3;
 
 struct Experiment {
   enum class Kind : std::uint8_t {

@@ -54,11 +54,11 @@ std::string accepted_data_in(const std::string& id) {
 }
 
 directed::RaceOptions race_options_of(const TestJob& job, const assess::LockType& type,
-                                      bool is_only_check) {
+                                      bool has_invariants) {
   directed::RaceOptions options{
       .longest_stop = type.tolerated_delay > 0s ? type.tolerated_delay : Order().longest_stop,
       .has_only_saved = job.has_only_saved_runs,
-      .compares_data = is_only_check || job.request.serializable || job.has_only_saved_runs,
+      .compares_data = !has_invariants || job.request.serializable || job.has_only_saved_runs,
       .ends_at_bug = job.request.runs.has_value(),
       .shard = job.shard.index,
       .shards = job.shard.count};
@@ -75,16 +75,23 @@ RaceTest::RaceTest(const TestJob& job, const assess::Findings& findings, assess:
       findings_(findings),
       type_(std::move(type)),
       is_only_check_(assess::needs_comparison(findings)),
-      options_(race_options_of(job, type_, is_only_check_)) {}
+      options_(race_options_of(job, type_, findings.evidence.has_invariants)) {}
+
+/// A bug, or a run that does not repeat, makes any further search useless.
+bool RaceTest::has_requests() const {
+  return findings_.first_run && !findings_.has_bug() && findings_.divergence.empty() &&
+         !directed::unit_log_of(*findings_.first_run).requests.empty();
+}
 
 bool RaceTest::is_due() const {
-  if (!findings_.first_run || findings_.has_bug() || !findings_.divergence.empty()) return false;
-  const Outcome& busy = *findings_.first_run;
-  if (directed::unit_log_of(busy).requests.empty() || !busy.record.cluster.groups.empty())
-    return false;
-  if (!busy.gave_up.empty() && !is_only_check_) return false;
-  if (job_.has_only_saved_runs) return !job_.saved_comparisons.empty();
-  return options_.compares_data || findings_.evidence.has_invariants;
+  if (!has_requests() || !findings_.first_run->record.cluster.groups.empty()) return false;
+  if (!findings_.first_run->gave_up.empty() && !is_only_check_) return false;
+  return !job_.has_only_saved_runs || !job_.saved_comparisons.empty();
+}
+
+bool RaceTest::accepts_all_races() const {
+  return !is_only_check_ && !findings_.evidence.has_invariants && !job_.has_only_saved_runs &&
+         acceptance_of(job_, std::string(not_serializable_risk));
 }
 
 void RaceTest::run(WorkerPool& pool, TestProgress& progress) {
@@ -92,9 +99,7 @@ void RaceTest::run(WorkerPool& pool, TestProgress& progress) {
   if (!has_run_) return;
   const TestProgress::Phase phase(progress, "recording the requests");
   directed::RaceOptions options = options_;
-  for (const SavedRunOfTest& saved : job_.saved_comparisons) {
-    if (options.compares_data) options.saved.push_back(race_of(saved));
-  }
+  std::ranges::transform(job_.saved_comparisons, std::back_inserter(options.saved), race_of);
   options.pool = &pool;
   options.run_traced = [this](const Scenario& scenario) {
     return assess::run_traced(scenario, job_.bounds);
@@ -160,18 +165,59 @@ void RaceTest::explain(WorkerPool& pool, std::vector<reports::TestFinding>& find
   }
 }
 
-void RaceTest::complete(reports::TestReport& report) const {
-  if (!has_run_) {
-    if (job_.request.serializable && !job_.has_only_saved_runs)
-      report.gaps.push_back({GapKind::not_tested, assess::overlapping_requests});
-    if (job_.has_only_saved_runs && !job_.saved_comparisons.empty())
-      report.gaps.push_back({GapKind::unchecked_saved_run, "the saved run was not checked"});
-    return;
+/// The invariants of a cluster get their overlaps from the search under faults.
+void RaceTest::report_missing_search(reports::TestReport& report) const {
+  if (job_.has_only_saved_runs || !has_requests()) return;
+  const Outcome& busy = *findings_.first_run;
+  const bool is_cluster = !busy.record.cluster.groups.empty();
+  report.gaps.push_back({GapKind::not_tested, options_.compares_data
+                                                  ? assess::overlapping_requests
+                                                  : assess::overlaps_under_invariants});
+  if (accepts_all_races() || (is_cluster && !options_.compares_data)) return;
+  report.gaps.push_back(
+      {GapKind::uncompared_requests, "the requests were not searched for races",
+       is_cluster ? fmt::format("Lockstep cannot compare the data of a cluster. Check it with an "
+                                "[[invariant]], or add --accept {}.",
+                                not_serializable_risk)
+                  : "Fix this problem: " + busy.gave_up});
+}
+
+void RaceTest::add_overlaps(reports::TestReport& report) const {
+  const bool has_bug = std::ranges::any_of(result_.findings, is_bug);
+  const bool is_accepted = !has_bug && acceptance_of(job_, std::string(not_serializable_risk));
+  for (const auto& [key, entry] : result_.ledger.entries()) {
+    const bool is_open = entry.status() == LedgerStatus::not_tested;
+    if (is_open && has_bug) continue;  // The search has ended at that bug.
+    const bool is_excused =
+        is_open ? accepts_all_races() : entry.result == LedgerStatus::violated && is_accepted;
+    report.ledger.settle(key, is_excused ? LedgerStatus::excused : entry.result);
+    if (entry.obstacle) report.ledger.obstruct(key, *entry.obstacle);
   }
+}
+
+/// Only a search that has tried every overlap can tell.
+void RaceTest::warn_about_unused_entries(reports::TestReport& report) const {
+  if (!options_.compares_data || job_.has_only_saved_runs || job_.shard.count > 1 ||
+      !result_.obstacle.empty() || result_.tested_races < result_.planned_races ||
+      std::ranges::any_of(result_.findings, is_bug))
+    return;
+  for (const std::string& entry : options_.accepted) {
+    if (!result_.used_entries.contains(entry))
+      report.warnings.push_back(
+          fmt::format("the accepted entry \"{}:{}\" matches no difference, so correct or remove it",
+                      not_serializable_risk, entry));
+  }
+}
+
+void RaceTest::complete(reports::TestReport& report) const {
+  if (!has_run_) return report_missing_search(report);
+  add_overlaps(report);
+  warn_about_unused_entries(report);
   report.experiments = result_.experiments;
   report.overlaps = result_.planned_races;
   report.tested_overlaps = result_.tested_races;
-  const assess::ComparisonScope scope{is_only_check_, options_.compares_data, options_.accepted};
+  const assess::ComparisonScope scope{is_only_check_, options_.compares_data, accepts_all_races(),
+                                      options_.accepted};
   std::ranges::move(assess::comparison_gaps(result_, scope), std::back_inserter(report.gaps));
   const char* const name =
       options_.compares_data ? assess::overlapping_requests : assess::overlaps_under_invariants;
@@ -212,8 +258,6 @@ void RaceTest::report_saved_comparisons(reports::TestReport& report) const {
                                   : fmt::format("passes{}", reports::apart_from_accepted_data)});
     } else if (result_.saved[i] || job_.shard.count == 1) {
       report.saved.push_back({path, Result::not_tried, "was not checked"});
-      if (job_.has_only_saved_runs)
-        report.gaps.push_back({GapKind::unchecked_saved_run, "the saved run was not checked"});
     }
   }
 }

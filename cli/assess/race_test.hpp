@@ -17,7 +17,7 @@ namespace lockstep {
 std::string accepted_data_in(const std::string& id);
 /// Without the saved findings, the threads and the callbacks.
 directed::RaceOptions race_options_of(const TestJob& job, const assess::LockType& type,
-                                      bool is_only_check);
+                                      bool has_invariants);
 
 class RaceTest {
  public:
@@ -34,7 +34,12 @@ class RaceTest {
   void complete(reports::TestReport& report) const;
 
  private:
+  bool has_requests() const;
   bool is_due() const;
+  bool accepts_all_races() const;
+  void report_missing_search(reports::TestReport& report) const;
+  void add_overlaps(reports::TestReport& report) const;
+  void warn_about_unused_entries(reports::TestReport& report) const;
   reports::TestFinding finding_of(const directed::RaceFinding& race) const;
   void report_saved_comparisons(reports::TestReport& report) const;
 

@@ -72,11 +72,11 @@ std::vector<std::string> estimate_lines(const TestJob& job, assess::Plan& plan,
   const bool is_only_check = assess::lacks_only_a_check(outcome) && assess::did_work(outcome);
   std::vector<std::string> lines;
   if (!is_only_check) lines.push_back(estimate_of_faults(job, plan, one_run));
-  const directed::RaceOptions options = race_options_of(job, plan.type(), is_only_check);
   const ApplicationLog& application = outcome.record.application;
+  const directed::RaceOptions options =
+      race_options_of(job, plan.type(), !application.invariants.empty());
   if (!application.requests.empty() && outcome.record.cluster.groups.empty() &&
-      (is_only_check || plan.is_complete()) &&
-      (options.compares_data || !application.invariants.empty())) {
+      (is_only_check || plan.is_complete())) {
     const TestProgress::Phase phase(progress, "recording the requests");
     lines.push_back(estimate_of_races(job, options, outcome, one_run));
   }

@@ -33,25 +33,60 @@ bool shows_difference(const std::pair<const std::string, std::string>& field,
   return is_changed ? field.first == "id" || field.first == "key" : field.second != "null";
 }
 
-/// The items with this sign.
-std::string items_text(const ItemCounts& items, int sign) {
+/// If the runs have the same items apart from some values, the fields with those values.
+std::vector<std::string> changed_fields(const ItemCounts& items) {
+  std::map<std::string, std::map<std::string, std::int64_t>> surplus;  // by field and value
+  std::map<std::vector<std::string>, std::int64_t> forms;              // the names of an item
+  for (const auto& [fields, count] : items) {
+    const auto names = std::views::keys(fields);
+    forms[{names.begin(), names.end()}] += count;
+    for (const auto& [name, value] : fields) surplus[name][value] += count;
+  }
+  const auto is_uneven = [](const auto& one) { return one.second != 0; };
+  std::vector<std::string> changed;
+  if (std::ranges::any_of(forms, is_uneven)) return changed;
+  for (const auto& [name, values] : surplus) {
+    if (changed.size() < most_shown_fields && std::ranges::any_of(values, is_uneven))
+      changed.push_back(name);
+  }
+  return changed;
+}
+
+std::vector<std::string> names_of_difference(const std::string& object,
+                                             const std::vector<std::string>& changed) {
+  // A key's plain value stands for the key, and an entry of [accept] is split at its spaces.
+  const auto needs_object = [](const std::string& field) {
+    return field == "value" || field == key_field || field.find(' ') != std::string::npos;
+  };
+  if (changed.empty() || std::ranges::any_of(changed, needs_object)) return {object};
+  std::vector<std::string> names;
+  for (const std::string& field : changed) names.push_back(fmt::format("{}.{}", object, field));
+  return names;
+}
+
+/// The items with this sign. It never leaves out one of the `changed` fields.
+std::string items_text(const ItemCounts& items, int sign, const std::vector<std::string>& changed) {
   std::vector<std::string> texts;
   for (const auto& [fields, count] : items) {
     if (count * sign <= 0) continue;
     std::vector<std::string> parts;
+    bool is_cut = false;
+    std::size_t room = most_shown_fields - changed.size();
     for (const auto& field : fields) {
-      if (!shows_difference(field, items)) continue;
       const auto& [name, value] = field;
+      const bool is_changed = std::ranges::count(changed, name) > 0;
+      if (!is_changed && !shows_difference(field, items)) continue;
+      const bool is_needed = is_changed || name == "status";
+      is_cut |= !is_needed && room == 0;
+      if (!is_needed && room == 0) continue;
+      if (!is_changed && room > 0) --room;
       const bool is_secret = value != "null" && is_secret_field(name, value);
       parts.push_back(name + " = " +
                       (is_secret ? "(hidden)" : cut(without_secret_literals(value), 40)));
     }
     // The line may be cut, and the status says the most about a response.
     sort_stably_by(parts, [](const std::string& part) { return !part.starts_with("status = "); });
-    if (parts.size() > most_shown_fields) {
-      parts.resize(most_shown_fields);
-      parts.emplace_back("...");
-    }
+    if (is_cut) parts.emplace_back("...");
     if (parts.empty())
       parts.emplace_back(fields.empty() ? "a row whose values are not compared" : "no values");
     texts.push_back(fmt::format("{}({})",
@@ -96,11 +131,11 @@ void drop_touches(Data& changes) {
 
 }  // namespace
 
-bool DataFilter::ignores(const std::string& name) const {
-  return ignored_.contains(name) || std::ranges::any_of(accepted_, [&](const std::string& pattern) {
-           return name == pattern || name.starts_with(pattern + ".") ||
-                  ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
-         });
+bool DataFilter::accepts(const std::string& name) const {
+  return std::ranges::any_of(accepted_, [&](const std::string& pattern) {
+    return name == pattern || name.starts_with(pattern + ".") ||
+           ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
+  });
 }
 
 Data DataFilter::changes_in(const Data& data) const {
@@ -137,7 +172,10 @@ std::vector<DataDifference> differences_between(const Data& expected, const Data
   std::vector<DataDifference> found;
   for (auto& [object, items] : surplus) {
     std::erase_if(items, [](const auto& item) { return item.second == 0; });
-    if (!items.empty()) found.push_back({object, items_text(items, -1), items_text(items, 1)});
+    if (items.empty()) continue;
+    const std::vector<std::string> changed = changed_fields(items);
+    found.push_back({object, items_text(items, -1, changed), items_text(items, 1, changed),
+                     names_of_difference(object, changed)});
   }
   sort_stably_by(found, [](const DataDifference& one) { return one.object == responses_object; });
   return found;

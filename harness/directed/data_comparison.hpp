@@ -17,10 +17,13 @@ class DataFilter {
   /// Each pattern names a table, a key or `table.column`, and * matches any text.
   explicit DataFilter(std::vector<std::string> accepted = {}) : accepted_(std::move(accepted)) {}
 
-  /// Objects, and fields as `object.field`.
+  /// Objects, and fields as `object.field`, that are noise. Unlike accepted ones, they can still
+  /// have a race, which only their reads and writes show.
   void ignore(const std::set<std::string>& names) { ignored_.insert(names.begin(), names.end()); }
   const std::set<std::string>& ignored() const { return ignored_; }
-  bool ignores(const std::string& name) const;
+  const std::vector<std::string>& accepted() const { return accepted_; }
+  bool accepts(const std::string& name) const;
+  bool ignores(const std::string& name) const { return ignored_.contains(name) || accepts(name); }
   /// The net changes, in the order of their first occurrences, each with the count 1 or -1. An
   /// update that only sets a field to the current time is no change.
   Data changes_in(const Data& data) const;

@@ -13,7 +13,6 @@ namespace {
 using WordKind = VaryingWord::Kind;
 
 constexpr std::string_view decimal_digits = "0123456789";
-constexpr std::string_view any_time = "TIME";
 
 /// The letters of Base64 and of its variant for URLs belong to words, so a token is never split.
 bool is_in_word(char letter) {
@@ -21,36 +20,27 @@ bool is_in_word(char letter) {
          std::string_view("_-.+/=").find(letter) != std::string_view::npos;
 }
 
-/// In the form, 0 stands for any digit.
-bool starts_with_form(std::string_view text, std::string_view form) {
-  return text.size() >= form.size() &&
-         std::ranges::equal(text.substr(0, form.size()), form, [](char letter, char wanted) {
-           return wanted == '0' ? decimal_digits.find(letter) != std::string_view::npos
-                                : letter == wanted;
-         });
-}
+struct ValuePart {
+  std::string text{};
+  bool is_time = false;
+  std::optional<TimeInText> time{};  // none for the mark of the current time
 
-/// The parts of a time change at different rates, so each time becomes one word.
-std::string with_plain_times(std::string_view text) {
-  std::string plain;
-  while (!text.empty()) {
-    const bool has_date = starts_with_form(text, "0000-00-00");
-    const std::size_t clock = std::min<std::size_t>(has_date ? 11 : 0, text.size());
-    std::size_t length = text.starts_with(current_time) ? current_time.size() : 0;
-    if (starts_with_form(text.substr(clock), "00:00:00"))
-      length = std::min(text.find_first_not_of(".0123456789", clock + 8), text.size());
-    plain += length > 0 ? any_time : text.substr(0, 1);
-    text.remove_prefix(std::max<std::size_t>(length, 1));
-  }
-  return plain;
-}
+  bool is_word() const { return is_time || is_in_word(text.front()); }
+};
 
-std::vector<std::string> parts_of(const std::string& value) {
-  std::vector<std::string> parts;
-  for (const char letter : with_plain_times(value)) {
-    if (parts.empty() || is_in_word(parts.back().back()) != is_in_word(letter))
+/// Words and separators. The parts of a time change at different rates, so each time is one word.
+std::vector<ValuePart> parts_of(const std::string& value) {
+  std::vector<ValuePart> parts;
+  for (std::size_t at = 0; at < value.size();) {
+    const std::optional<TimeInText> time = time_at(value, at);
+    if (time || std::string_view(value).substr(at).starts_with(current_time)) {
+      parts.push_back({value.substr(at, time ? time->length : current_time.size()), true, time});
+      at += parts.back().text.size();
+      continue;
+    }
+    if (parts.empty() || parts.back().is_time || parts.back().is_word() != is_in_word(value[at]))
       parts.emplace_back();
-    parts.back() += letter;
+    parts.back().text += value[at++];
   }
   return parts;
 }
@@ -59,11 +49,8 @@ bool is_number_text(std::string_view word) {
   return !word.empty() && word.find_first_not_of("0123456789.-+e") == std::string_view::npos;
 }
 
-/// Seconds, milliseconds, microseconds or nanoseconds since 1970, in this century.
-bool is_epoch_time(std::string_view word) {
-  const std::size_t digits = std::min(word.find_first_not_of(decimal_digits), word.size());
-  return word.starts_with(any_time) || (digits >= 10 && digits % 3 == 1 && is_number_text(word) &&
-                                        word[0] >= '1' && word[0] <= '4');
+bool has_only_digits(std::string_view word) {
+  return word.find_first_not_of(decimal_digits) == std::string_view::npos;
 }
 
 bool differ_by_skip(const std::string& one, const std::string& other, std::size_t skip) {
@@ -74,11 +61,23 @@ bool differ_by_skip(const std::string& one, const std::string& other, std::size_
   return skip > 0 && second > first && (second - first) % skip == 0;
 }
 
+/// Such words are too many for two of them to be equal by chance.
 bool looks_random(const std::string& word) {
   constexpr std::size_t shortest_token = 6;
+  constexpr std::size_t shortest_number = 5;
+  if (has_only_digits(word)) return word.size() >= shortest_number;
   return word.size() >= shortest_token && !is_number_text(word) &&
          word.find_first_of(" \n") == std::string::npos &&
          word.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-") != std::string::npos;
+}
+
+/// A UUID or MongoDB's ObjectId, which carry no data of the application.
+bool is_standard_id(std::string word) {
+  constexpr std::size_t digits_of_uuid = 32;
+  constexpr std::size_t digits_of_object_id = 24;
+  const std::size_t hyphens = std::erase(word, '-');
+  return word.size() == (hyphens == 4 ? digits_of_uuid : digits_of_object_id) &&
+         std::ranges::all_of(word, [](unsigned char one) { return std::isxdigit(one) != 0; });
 }
 
 /// Splits "/orders/7/" and "/orders/1016/" around their numbers.
@@ -95,55 +94,87 @@ void split_off_number(VaryingWord& word) {
   word.seen = {one.substr(start, end - start), other.substr(start, other_end - start)};
 }
 
-VaryingWord varying_word(const std::string& one, const std::string& other, std::size_t skip) {
-  VaryingWord word{WordKind::unexplained, {one, other}};
-  if (!is_number_text(one) || !is_number_text(other)) split_off_number(word);
+/// Nothing unless the two times move with the clock.
+std::optional<VaryingWord> varying_time(const ValuePart& one, const ValuePart& other,
+                                        const Repetition& repetition) {
+  if (!one.is_time || !other.is_time) return std::nullopt;
+  VaryingWord word{WordKind::time, {one.text, other.text}};
+  if (!repetition.first || !repetition.second) return word;
+  word.time = {one.time, *repetition.first};
+  const StoredTime repeated{other.time, *repetition.second};
+  const bool is_of_units = !word.time->is_before_units() && !repeated.is_before_units() &&
+                           are_alike(*word.time, repeated, ClockReading::during_units);
+  word.reading = is_of_units ? ClockReading::during_units : ClockReading::during_simulation;
+  return are_alike(*word.time, repeated, word.reading) ? std::optional(word) : std::nullopt;
+}
+
+WordKind kind_of_words(const std::string& one, const std::string& other) {
+  if (is_standard_id(one) && is_standard_id(other)) return WordKind::id;
+  return looks_random(one) && looks_random(other) ? WordKind::token : WordKind::unexplained;
+}
+
+VaryingWord varying_word(const ValuePart& one, const ValuePart& other,
+                         const Repetition& repetition) {
+  if (std::optional<VaryingWord> time = varying_time(one, other, repetition)) return *time;
+  VaryingWord word{WordKind::unexplained, {one.text, other.text}};
   const auto& [first, second] = word.seen;
-  if (is_epoch_time(first) && is_epoch_time(second)) return {WordKind::time, {one, other}};
-  const bool is_id = first.find_first_not_of(decimal_digits) == std::string::npos &&
-                     differ_by_skip(first, second, skip);
-  if (is_id || (looks_random(first) && looks_random(second))) word.kind = WordKind::generated;
+  const bool are_times = one.is_time && other.is_time;
+  if (!are_times && (!is_number_text(first) || !is_number_text(second))) split_off_number(word);
+  // Two random delays can end in the same millisecond. A longer number may be a Snowflake ID.
+  const bool may_repeat =
+      are_times && (!has_only_digits(first) || !one.time || one.time->resolution >= 1ms);
+  if (!may_repeat) word.kind = kind_of_words(first, second);
+  if (has_only_digits(first) && differ_by_skip(first, second, repetition.skip))
+    word.kind = WordKind::id;
   return word;
+}
+
+bool matches_time(const VaryingWord& word, const ValuePart& part,
+                  const std::optional<RunPeriod>& period) {
+  if (!part.is_time) return false;
+  return !word.time || !period || (part.time && part.text == word.seen.first) ||
+         are_alike(*word.time, {part.time, *period}, word.reading);
 }
 
 }  // namespace
 
-ValuePattern::ValuePattern(const std::string& one, const std::string& other, std::size_t skip) {
-  const std::vector<std::string> first = parts_of(one);
-  const std::vector<std::string> second = parts_of(other);
-  is_whole_ = !std::ranges::equal(first, second, [](const std::string& a, const std::string& b) {
-    return a == b || (is_in_word(a.front()) && is_in_word(b.front()));
+ValuePattern::ValuePattern(const std::string& one, const std::string& other,
+                           const Repetition& repetition) {
+  const std::vector<ValuePart> first = parts_of(one);
+  const std::vector<ValuePart> second = parts_of(other);
+  is_whole_ = !std::ranges::equal(first, second, [](const ValuePart& a, const ValuePart& b) {
+    return a.text == b.text || (a.is_word() && b.is_word());
   });
   if (is_whole_) {
     parts_.emplace_back();
-    varying_.push_back(
-        {looks_random(one) && looks_random(other) ? WordKind::generated : WordKind::unexplained,
-         {one, other}});
+    varying_.push_back({kind_of_words(one, other), {one, other}});
     return;
   }
   for (std::size_t i = 0; i < first.size(); ++i) {
-    const bool is_fixed = first[i] == second[i] && first[i] != any_time;
-    parts_.push_back(is_fixed ? std::optional(first[i]) : std::nullopt);
-    if (!is_fixed) varying_.push_back(varying_word(first[i], second[i], skip));
+    const bool is_fixed = first[i].text == second[i].text && first[i].text != current_time;
+    parts_.push_back(is_fixed ? std::optional(first[i].text) : std::nullopt);
+    if (!is_fixed) varying_.push_back(varying_word(first[i], second[i], repetition));
   }
 }
 
-std::optional<std::vector<std::string>> ValuePattern::match(const std::string& value) const {
+std::optional<std::vector<std::string>> ValuePattern::match(
+    const std::string& value, const std::optional<RunPeriod>& period) const {
   // A value that is absent in one run is another result, however the others vary.
   if (value == "null" && varying_.size() == 1 && varying_[0].kind != WordKind::unexplained)
     return std::nullopt;
-  const std::vector<std::string> parts = is_whole_ ? std::vector{value} : parts_of(value);
+  const std::vector<ValuePart> parts = is_whole_ ? std::vector{ValuePart{value}} : parts_of(value);
   if (parts.size() != parts_.size()) return std::nullopt;
   std::vector<std::string> texts;
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (parts_[i] && parts_[i] != parts[i]) return std::nullopt;
+    const std::string& text = parts[i].text;
+    if (parts_[i] && parts_[i] != text) return std::nullopt;
     if (parts_[i]) continue;
     const VaryingWord& word = varying_[texts.size()];
     const std::size_t around = word.prefix.size() + word.suffix.size();
-    if (parts[i].size() < around || !parts[i].starts_with(word.prefix) ||
-        !parts[i].ends_with(word.suffix))
+    if (text.size() < around || !text.starts_with(word.prefix) || !text.ends_with(word.suffix) ||
+        (word.kind == WordKind::time && !matches_time(word, parts[i], period)))
       return std::nullopt;
-    texts.push_back(parts[i].substr(word.prefix.size(), parts[i].size() - around));
+    texts.push_back(text.substr(word.prefix.size(), text.size() - around));
   }
   return texts;
 }
@@ -155,6 +186,24 @@ std::string ValuePattern::with(const std::vector<std::string>& texts) const {
     if (!part) ++next;
   }
   return value;
+}
+
+std::string with_current_times(const std::string& value, const RunPeriod& own,
+                               const RunPeriod& other) {
+  std::string marked;
+  for (const ValuePart& part : parts_of(value)) {
+    const bool is_current =
+        part.time && part.time->has_date && part.time->value >= own.from &&
+        are_alike({part.time, own}, {std::nullopt, other}, ClockReading::during_units);
+    marked += is_current ? current_time : part.text;
+  }
+  return marked;
+}
+
+bool is_time(const std::string& value) {
+  const std::vector<ValuePart> parts = parts_of(value);
+  return !parts.empty() && parts.front().is_time &&
+         value.find_first_not_of("Z+-:0123456789", parts.front().text.size()) == std::string::npos;
 }
 
 }  // namespace lockstep::directed

@@ -153,8 +153,10 @@ std::vector<DataDifference> differences_from(const Outcome& control, const Outco
   if (!unit_log_of(again).data_error.empty()) return {};
   const DataFilter all;
   std::vector<DataDifference> found =
-      ExpectedData(all.changes_in(expected.data), all.changes_in(unit_log_of(again).data))
-          .differences(all.changes_in(actual.data));
+      ExpectedData(all.changes_in(expected.data), all.changes_in(unit_log_of(again).data),
+                   {0, period_of(control), period_of(again)})
+          .differences(all.changes_in(actual.data), period_of(failed))
+          .value_or(std::vector<DataDifference>());
   const std::set<std::string> damaged = reports::damaged_objects(failed);
   sort_stably_by(found, [&](const DataDifference& one) {
     const std::string name = without_ids(one.object);

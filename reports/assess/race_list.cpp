@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "formats/syntax/json_writer.hpp"
 #include "reports/text/diagnosis_text.hpp"
@@ -19,12 +20,20 @@ std::string indented_line(const std::string& text) {
          printable(shortened(text, terminal_columns - list_indent)) + "\n";
 }
 
+std::string difference_text(const DataDifference& one) {
+  if (one.expected.empty()) return fmt::format("{} also has {}", one.object, one.actual);
+  if (one.actual.empty()) return fmt::format("{} lacks {}", one.object, one.expected);
+  return fmt::format("{} has {} instead of {}", one.object, one.actual, one.expected);
+}
+
+/// It shows each difference that the race's entry accepts.
 std::string result_of_race(const Diagnosis& diagnosis) {
-  if (diagnosis.differences.empty() || diagnosis.property == "invariants") return diagnosis.result;
-  const DataDifference& first = diagnosis.differences.front();
-  if (first.expected.empty()) return fmt::format("{} also has {}", first.object, first.actual);
-  if (first.actual.empty()) return fmt::format("{} lacks {}", first.object, first.expected);
-  return fmt::format("{} has {} instead of {}", first.object, first.actual, first.expected);
+  if (diagnosis.differences.empty() || diagnosis.property == "invariants")
+    return indented_line(diagnosis.result);
+  std::string lines;
+  for (const DataDifference& one : diagnosis.differences | std::views::take(most_shown_differences))
+    lines += indented_line(difference_text(one));
+  return lines;
 }
 
 }  // namespace
@@ -42,7 +51,7 @@ std::string race_list(const TestReport& report, const AnsiStyle& style, bool has
     if (!finding.race || !is_open(finding)) continue;
     text += fmt::format("{:>3}. {}: {}\n", ++count, style.bold(rank_text(finding.race->rank)),
                         printable(finding.race->requests));
-    text += indented_line(result_of_race(finding.diagnosis));
+    text += result_of_race(finding.diagnosis);
     // A JSON string is also one of TOML. The entry must stay whole, so that it can be copied.
     if (!finding.race->accept.empty())
       text += fmt::format("{:{}}{} = \"the reason\"\n", "", list_indent,

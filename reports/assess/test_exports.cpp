@@ -123,6 +123,16 @@ void write_gaps(JsonWriter& json, const TestReport& report) {
   json.end();
 }
 
+void write_ledger(JsonWriter& json, const TestLedger& ledger) {
+  json.key("ledger").array();
+  for (const auto& [key, entry] : ledger.entries()) {
+    json.object().field("kind", ledger_kind_names.at(static_cast<std::size_t>(key.kind)));
+    json.field("name", key.name);
+    json.field("status", ledger_status_names.at(static_cast<std::size_t>(entry.status()))).end();
+  }
+  json.end();
+}
+
 void write_test(JsonWriter& json, const TestReport& report) {
   json.object().field("schema_version", 1).field("verb", "test");
   json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
@@ -139,6 +149,7 @@ void write_test(JsonWriter& json, const TestReport& report) {
   write_coverage(json, report);
   write_results(json, report);
   write_saved_findings(json, report);
+  write_ledger(json, report.ledger);
   json.field("wall_ms", report.wall / 1ms).end();
 }
 

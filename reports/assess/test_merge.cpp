@@ -90,6 +90,23 @@ std::vector<Gap> gaps_in(const nlohmann::json& json) {
   return gaps;
 }
 
+/// The gaps already have the reason of each entry that was not tested.
+TestLedger ledger_in(const nlohmann::json& json) {
+  TestLedger ledger;
+  for (const nlohmann::json& one : json.value("ledger", nlohmann::json::array())) {
+    const auto* const kind =
+        std::ranges::find(ledger_kind_names, one.at("kind").get<std::string>());
+    const auto* const status =
+        std::ranges::find(ledger_status_names, one.at("status").get<std::string>());
+    if (kind == ledger_kind_names.end() || status == ledger_status_names.end()) continue;
+    const LedgerKey key{static_cast<LedgerKey::Kind>(kind - ledger_kind_names.begin()),
+                        one.at("name")};
+    ledger.settle(key, static_cast<LedgerStatus>(status - ledger_status_names.begin()));
+    if (status == ledger_status_names.begin()) ledger.obstruct(key, {GapKind::open_entry});
+  }
+  return ledger;
+}
+
 TestReport report_in(const nlohmann::json& json) {
   TestReport report{.subject = json.at("target"),
                     .gaps = gaps_in(json),
@@ -105,6 +122,7 @@ TestReport report_in(const nlohmann::json& json) {
                     .command = json.at("command"),
                     .plan = json.at("plan"),
                     .faults = json.at("coverage").at("faults")};
+  report.ledger = ledger_in(json);
   if (!json.at("lease_ms").is_null()) report.lease = milliseconds_in(json.at("lease_ms"));
   for (const nlohmann::json& finding : json.at("findings"))
     report.findings.push_back(finding_in(finding));
@@ -160,6 +178,7 @@ void add_shard(TestReport& whole, const TestReport& part) {
   add_new(whole.tested, part.tested);
   add_new(whole.gaps, part.gaps);
   add_new(whole.warnings, part.warnings);
+  whole.ledger.add(part.ledger);
   whole.saved.insert(whole.saved.end(), part.saved.begin(), part.saved.end());
   whole.runs += part.runs;
   for (const auto& [name, status] : part.endpoints) add_endpoint(whole.endpoints, name, status);

@@ -147,6 +147,7 @@ std::string test_page(const TestReport& report, std::span<const Outcome> runs) {
        {"not_tested", listed(untested_parts_of(report))},
        {"not_tested_html", inconclusive_badge("UNKNOWN")},
        {"coverage", coverage_text(report)},
+       {"open", further_gaps_of(report, true)},
        {"endpoints", endpoint_lines(report.endpoints, true)},
        {"warnings", report.warnings}});
 }

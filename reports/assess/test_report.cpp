@@ -122,6 +122,16 @@ Gap main_gap_of(const TestReport& report) {
   return gap == report.gaps.end() ? Gap() : *gap;
 }
 
+std::vector<std::string> further_gaps_of(const TestReport& report, bool with_remedies) {
+  std::vector<std::string> texts;
+  for (const Gap& gap : report.gaps) {
+    if (gap.forbids_pass())
+      texts.push_back(gap.text + (with_remedies && !gap.remedy.empty() ? ". " + gap.remedy : ""));
+  }
+  if (status_of(report) == TestStatus::unknown) texts.erase(texts.begin());
+  return texts;
+}
+
 std::vector<std::string> untested_parts_of(const TestReport& report) {
   std::vector<std::string> parts;
   for (const Gap& gap : report.gaps) {

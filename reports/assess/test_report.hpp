@@ -138,6 +138,8 @@ std::string effort_text(const TestReport& report);
 
 /// The first gap that forbids a pass. Without one, its texts are empty.
 Gap main_gap_of(const TestReport& report);
+/// The gaps that forbid a pass, apart from the one in the summary.
+std::vector<std::string> further_gaps_of(const TestReport& report, bool with_remedies);
 /// The gaps that are only listed, as noun phrases.
 std::vector<std::string> untested_parts_of(const TestReport& report);
 

@@ -206,8 +206,22 @@ class TestText {
       if (lists_gaps) text += labelled(style_.bold(std::exchange(label, "")), line, field_indent);
     }
     if (with_tested) text += field("Tested", report_.tested);
+    if (lists_gaps) text += further_gaps();
     if (lists_gaps) text += field("Not tested", untested_parts_of(report_));
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
+    return text;
+  }
+
+  std::string further_gaps() const {
+    constexpr std::size_t most_brief_gaps = 5;
+    std::vector<std::string> lines = further_gaps_of(report_, is_full());
+    if (!is_full() && lines.size() > most_brief_gaps + 1) {
+      lines[most_brief_gaps] = fmt::format("and {} more (add -v)", lines.size() - most_brief_gaps);
+      lines.resize(most_brief_gaps + 1);
+    }
+    std::string text;
+    for (std::string label = "Open"; const std::string& line : lines)
+      text += labelled(style_.bold(std::exchange(label, "")), line, field_indent);
     return text;
   }
 

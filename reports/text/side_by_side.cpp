@@ -100,10 +100,10 @@ std::string code_text(const Diagnosis& diagnosis, bool colour) {
 }
 
 std::string differences_text(const Diagnosis& diagnosis, bool colour) {
-  constexpr std::size_t most_lines = 3;
   std::string label = AnsiStyle(colour).bold("Data");
   std::string out;
-  for (const DataDifference& one : diagnosis.differences | std::views::take(most_lines)) {
+  for (const DataDifference& one :
+       diagnosis.differences | std::views::take(most_shown_differences)) {
     const std::string text = one.actual.empty() ? "lacks " + one.expected
                              : one.expected.empty()
                                  ? "also has " + one.actual

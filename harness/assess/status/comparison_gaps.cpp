@@ -24,25 +24,30 @@ Gap uncompared_store(const std::set<std::string>& stores, bool is_only_check) {
                       first_names_in(stores)),
           fmt::format("Check that data with an [[invariant]] (see docs/invariants.md){}. If a race "
                       "there is harmless, add --accept {} instead.",
-                      is_only_check ? "" : ", and leave out --serializable",
+                      is_only_check ? "" : ", without --serializable",
                       shell_word(fmt::format("{}:{}", not_serializable_risk, *stores.begin())))};
 }
 
-void add_reasons_against_pass(const directed::RaceResult& result, bool is_only_check,
+void add_reasons_against_pass(const directed::RaceResult& result, const ComparisonScope& scope,
                               std::vector<Gap>& gaps) {
-  if (!result.unread_stores.empty())
-    gaps.push_back(uncompared_store(result.unread_stores, is_only_check));
-  if (has_result(result)) return;
-  if (result.was_cut_short) {
+  if (scope.compares_data && !result.unread_stores.empty())
+    gaps.push_back(uncompared_store(result.unread_stores, scope.is_only_check));
+  const std::string obstacle =
+      result.obstacle.empty() && scope.is_only_check && !result.has_compared_data
+          ? "the requests changed no row or key that could be compared"
+          : result.obstacle;
+  if (result.was_cut_short && result.planned_races == 0) {
     gaps.push_back({GapKind::out_of_time,
                     fmt::format("the test ended after {}, which is too early",
                                 reports::counted(result.experiments, "experiment")),
                     "Give it more time with --budget, or split it with --shard."});
-  } else {
+  } else if (!obstacle.empty()) {
     gaps.push_back({GapKind::uncompared_requests,
-                    "the requests could not be compared with their serial orders",
-                    fmt::format("Fix this problem: {}.{}", result.obstacle,
-                                is_only_check ? " Or add an [[invariant]]." : "")});
+                    scope.compares_data
+                        ? "the requests could not be compared with their serial orders"
+                        : "the requests could not be overlapped at each statement",
+                    fmt::format("Fix this problem: {}.{}", obstacle,
+                                scope.is_only_check ? " Or add an [[invariant]]." : "")});
   }
 }
 
@@ -61,7 +66,11 @@ bool needs_comparison(const Findings& findings) {
 }
 
 bool has_result(const directed::RaceResult& result) {
-  return !result.findings.empty() || (result.obstacle.empty() && !result.was_cut_short);
+  const auto is_open = [](const auto& one) {
+    return one.second.status() == LedgerStatus::not_tested;
+  };
+  return !result.findings.empty() || (result.obstacle.empty() && !result.was_cut_short &&
+                                      std::ranges::none_of(result.ledger.entries(), is_open));
 }
 
 std::vector<Gap> comparison_gaps(const directed::RaceResult& result, const ComparisonScope& scope) {
@@ -69,20 +78,18 @@ std::vector<Gap> comparison_gaps(const directed::RaceResult& result, const Compa
   const auto list = [&](std::string name) {
     gaps.push_back({GapKind::not_tested, std::move(name)});
   };
-  if (scope.compares_data) add_reasons_against_pass(result, scope.is_only_check, gaps);
-  if (!has_result(result) && (scope.compares_data || result.tested_races < result.planned_races))
+  if (!scope.accepts_all) add_reasons_against_pass(result, scope, gaps);
+  if (!has_result(result))
     list(scope.compares_data ? overlapping_requests : overlaps_under_invariants);
-  if (!scope.compares_data) return gaps;
-  if (result.tested_races < result.planned_races && result.was_cut_short) {
+  if (result.tested_races < result.planned_races) {
     list(fmt::format("{} of {} of requests",
                      reports::grouped(result.planned_races - result.tested_races),
                      reports::counted(result.planned_races, "overlap")));
   }
-  if (!result.findings.empty() && !result.obstacle.empty())
-    list(fmt::format("some interleavings ({})", result.obstacle));
+  if (!scope.compares_data) return gaps;
   list("most interleavings with several stops or with three requests");
   if (!result.not_compared.empty()) {
-    list(fmt::format("data that varies between serial runs ({})",
+    list(fmt::format("the values that vary between serial runs ({})",
                      first_names_in(result.not_compared)));
   }
   for (const std::string& pattern : scope.accepted)

@@ -23,11 +23,14 @@ bool needs_comparison(const Findings& findings);
 struct ComparisonScope {
   bool is_only_check = false;
   bool compares_data = true;
+  /// The user accepts every race, and neither an invariant nor the status depends on the search.
+  bool accepts_all = false;
   std::vector<std::string> accepted{};  // see directed::RaceOptions
 };
 
 /// Whether it has found a race, or has made every experiment that a pass needs.
 bool has_result(const directed::RaceResult& result);
+/// Apart from those of its ledger.
 std::vector<Gap> comparison_gaps(const directed::RaceResult& result, const ComparisonScope& scope);
 
 }  // namespace lockstep::assess

@@ -9,9 +9,6 @@
 #include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
-namespace {
-
-using UseKind = DataUse::Kind;
 
 std::string in_lower_case(std::string text) {
   for (char& letter : text)
@@ -29,6 +26,10 @@ bool calls_routine(const Event& event, const SqlSchema& schema) {
            statement.find(routine + "\"(") != std::string::npos;
   });
 }
+
+namespace {
+
+using UseKind = DataUse::Kind;
 
 class FootprintReader {
  public:
@@ -129,6 +130,8 @@ class FootprintReader {
                            is_coordination(event.protocol) ||
                            (is_sql(event.protocol) && calls_routine(event, *units_.schema));
     if (is_opaque) uses = {{UseKind::read, store}, {UseKind::write, store}};
+    const bool lists_keys = event.name == "KEYS" || event.name == "SCAN" || event.name == "DBSIZE";
+    if (event.protocol == Protocol::redis && lists_keys) uses.push_back({UseKind::read, store});
     for (const LockOperation& lock : event.locks) {
       if (lock.scope != LockOperation::Scope::key && event.accesses.empty())
         uses.push_back({UseKind::write, store + " locks", lock.is_identified ? lock.lock : ""});

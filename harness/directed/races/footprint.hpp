@@ -40,6 +40,10 @@ struct Footprint {
   bool writes() const;
 };
 
+std::string in_lower_case(std::string text);
+/// Whether the SQL statement runs a function or procedure of the application.
+bool calls_routine(const Event& event, const SqlSchema& schema);
+
 /// A trigger, a view or a function may use data that no statement names, so they count widely.
 Footprint footprint_of(const Outcome& outcome, std::size_t unit);
 

@@ -6,7 +6,9 @@
 
 #include "core/cancellation.hpp"
 #include "core/sorting.hpp"
+#include "core/without_ids.hpp"
 #include "harness/directed/races/stop_search.hpp"
+#include "harness/directed/races/unseen_writes.hpp"
 #include "harness/directed/remembered_runs.hpp"
 #include "harness/directed/unread_stores.hpp"
 #include "harness/directed/window_search.hpp"
@@ -14,8 +16,8 @@
 namespace lockstep::directed {
 namespace {
 
-/// An invariant that a job repairs fails in the batch again and again.
-constexpr int most_unconfirmed_violations = 3;
+constexpr const char* fails_in_serial_order =
+    "an invariant fails even if its requests run one after the other";
 
 bool breaks_invariant(const Outcome& outcome) {
   return has_data(outcome) && std::ranges::count(outcome.record.application.invariants,
@@ -34,7 +36,56 @@ bool can_each_succeed(const std::vector<Outcome>& serial_runs) {
   return std::ranges::count(std::views::values(has_succeeded), false) == 0;
 }
 
+bool has_first_unit_succeeded(const Outcome& serial) {
+  return !unit_log_of(serial).units.at(order_in(serial.scenario).compared_from).was_refused;
+}
+
+bool is_read_by_failed_invariant(const DataDifference& difference, const Outcome& outcome) {
+  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
+  const auto is_object = [&](const std::string& name) {
+    return without_ids(name) == without_ids(difference.object);
+  };
+  for (std::size_t i = 0; i < results.size() && difference.object != responses_object; ++i) {
+    const InvariantEvidence& evidence = outcome.record.events->invariants.at(i);
+    if (results[i].status == Status::violated &&
+        (evidence.reads_other_data || std::ranges::any_of(evidence.objects, is_object)))
+      return true;
+  }
+  return false;
+}
+
+bool lacks_result_of_invariant(const Outcome& interleaved, const Outcome& serial) {
+  const auto is_lost = [](const InvariantResult& own, const InvariantResult& usual) {
+    return own.status == Status::unknown && usual.status == Status::holds;
+  };
+  return !std::ranges::equal(interleaved.record.application.invariants,
+                             serial.record.application.invariants, std::not_fn(is_lost));
+}
+
+DataFilter without_accepted(const DataFilter& filter) {
+  DataFilter plain;
+  plain.ignore(filter.ignored());
+  return plain;
+}
+
+bool removes_data_of(const std::string& pattern, const Outcome& outcome) {
+  const DataFilter filter({pattern});
+  return std::ranges::any_of(unit_log_of(outcome).data, [&](const DataItem& item) {
+    return filter.accepts(item.object) || std::ranges::any_of(item.fields, [&](const auto& field) {
+             return filter.accepts(item.object + "." + field.first) ||
+                    (item.is_of_key && field.first == key_field && filter.accepts(field.second));
+           });
+  });
+}
+
 }  // namespace
+
+std::set<std::string> shown_names_of(const RaceFinding& finding) {
+  std::set<std::string> names;
+  for (const DataDifference& one : finding.differences | std::views::take(most_shown_differences))
+    names.insert(one.names.begin(), one.names.end());
+  return names;
+}
 
 /// One race, with either the batch or fresh runs.
 class GroupTest::RaceTest {
@@ -44,6 +95,7 @@ class GroupTest::RaceTest {
         state_(group.state_),
         race_(race),
         is_fresh_(&source == &state_.fresh),
+        compares_data_(state_.compares_data || race.saved),
         runs_(source),
         other_fresh_runs_(state_.fresh),
         serial_(group.filter_, runs_) {}
@@ -52,20 +104,31 @@ class GroupTest::RaceTest {
   ~RaceTest() { state_.experiments += runs_.made_runs() + other_fresh_runs_.made_runs(); }
 
   /// Returns nothing if the race must be tested again with fresh runs.
-  std::optional<Status> run() {
+  std::optional<LedgerEntry> run() {
     StopSearch search(race_, runs_, state_.single_threaded);
-    for (const Outcome& serial : search.serial_runs()) {
-      if (!has_data(serial)) return note_obstacle(obstacle_of(serial));
+    const std::vector<Outcome>& serial_runs = search.serial_runs();
+    for (const Outcome& serial : serial_runs) {
+      if (!has_data(serial)) note_obstacle(obstacle_of(serial));
     }
-    if (race_.saved && !can_each_succeed(search.serial_runs()))
-      return note_obstacle("a recorded request of a saved finding no longer succeeds");
+    if (!result_.obstacle && race_.saved && !can_each_succeed(serial_runs))
+      note_obstacle("a recorded request of a saved finding no longer succeeds");
+    if (result_.obstacle) return result_;
+    if (race_.must_succeed && std::ranges::none_of(serial_runs, has_first_unit_succeeded))
+      give_up_on("its request no longer succeeds when it runs alone");
+    if (compares_data_) check_that_writes_show(serial_runs);
+    if (needs_fresh_runs_) return std::nullopt;
     const std::vector<Outcome> outcomes = search.run_single_stops();
-    if (!is_repeatable(search.serial_runs().front(), !outcomes.empty())) return std::nullopt;
-    check(outcomes);
-    if (status_ == Status::holds && !needs_fresh_runs_) check(search.run_double_stops());
+    if (!is_repeatable(serial_runs.front(), !outcomes.empty())) return std::nullopt;
+    check(outcomes, serial_runs.front());
+    if (!is_violated() && !needs_fresh_runs_) check(search.run_double_stops(), serial_runs.front());
+    if (!is_violated() && search.has_missed_stop())
+      give_up_on("a request sent other statements than in its serial order");
     if (needs_fresh_runs_) return std::nullopt;
     state_.not_compared.insert(serial_.not_compared().begin(), serial_.not_compared().end());
-    return status_;
+    if (!is_violated())
+      result_.result =
+          is_excused_ && !result_.obstacle ? LedgerStatus::excused : LedgerStatus::held;
+    return result_;
   }
 
   /// More than the race's own order allows, if a fresh run has shown that.
@@ -74,10 +137,43 @@ class GroupTest::RaceTest {
  private:
   Experiments& fresh() { return is_fresh_ ? runs_ : other_fresh_runs_; }
 
-  Status note_obstacle(const std::string& obstacle) {
-    if (state_.obstacle.empty()) state_.obstacle = obstacle;
-    if (status_ == Status::holds) status_ = Status::unknown;
-    return status_;
+  bool is_violated() const { return result_.result == LedgerStatus::violated; }
+
+  void note_obstacle(const std::string& obstacle, GapKind kind = GapKind::uncompared_requests) {
+    if (!result_.obstacle) result_.obstacle = Gap{kind, obstacle};
+  }
+
+  void check_that_writes_show(const std::vector<Outcome>& serial_runs) {
+    for (const Outcome& serial : serial_runs) {
+      for (const std::string& object : unseen_writes_of(serial)) {
+        if (!group_.filter_.accepts(object))
+          give_up_on("its writes to " + object + " do not show in the compared data",
+                     GapKind::unseen_write);
+        note_patterns_that(
+            [&](const std::string& one) { return DataFilter({one}).accepts(object); });
+      }
+    }
+  }
+
+  void note_patterns_that(const std::function<bool(const std::string&)>& test) {
+    for (const std::string& pattern : group_.filter_.accepted()) {
+      if (!test(pattern)) continue;
+      group_.used_patterns_.insert(pattern);
+      is_excused_ = true;
+    }
+  }
+
+  /// An entry of [accept] is in use if the race has a difference without it.
+  void note_accepted_differences(const std::vector<Outcome>& outcomes) {
+    const auto has_effect = [&](const std::string& pattern) {
+      return std::ranges::any_of(outcomes, std::bind_front(removes_data_of, pattern));
+    };
+    if (is_excused_ || std::ranges::none_of(group_.filter_.accepted(), has_effect)) return;
+    SerialOrders plain(without_accepted(group_.filter_), runs_);
+    if (std::ranges::any_of(outcomes, [&](const Outcome& one) {
+          return plain.compare(one, order_in(race_.scenario)).status != Status::holds;
+        }))
+      note_patterns_that(has_effect);
   }
 
   /// A number that differs when a serial order is repeated may come from the programs' memory,
@@ -99,26 +195,32 @@ class GroupTest::RaceTest {
     return std::ranges::count(group_.findings_, RaceRank::broken_invariant, &RaceFinding::rank) > 0;
   }
 
-  void check(const std::vector<Outcome>& outcomes) {
+  void check(const std::vector<Outcome>& outcomes, const Outcome& serial) {
     std::vector<std::pair<const Outcome*, Comparison>> suspects;
     for (const Outcome& outcome : outcomes) {
       state_.unread_stores.merge(unread_stores_of(outcome));
+      if (!has_data(outcome)) {
+        give_up_on(obstacle_of(outcome));
+      } else if (lacks_result_of_invariant(outcome, serial)) {
+        give_up_on("an invariant could not be checked after its requests had overlapped");
+      }
       if (!has_bug() && breaks_invariant(outcome)) confirm_violation(outcome);
-      if (!state_.compares_data || has_bug()) continue;
+      if (!compares_data_ || !has_data(outcome) || has_bug()) continue;
       Comparison found = serial_.compare(outcome, order_in(race_.scenario));
       if (found.status == Status::unknown) give_up_on(found.obstacle);
       if (found.status == Status::violated) suspects.emplace_back(&outcome, std::move(found));
     }
-    if (has_bug()) status_ = Status::violated;
+    if (has_bug()) result_.result = LedgerStatus::violated;
+    if (compares_data_ && !has_bug()) note_accepted_differences(outcomes);
     sort_stably_by(suspects, [this](const auto& one) { return rank_of(one.second); });
     for (const auto& [outcome, found] : suspects) {
       if (!has_bug() && !needs_fresh_runs_ && !is_known(found)) confirm_difference(*outcome);
     }
   }
 
-  void give_up_on(const std::string& obstacle) {
+  void give_up_on(const std::string& obstacle, GapKind kind = GapKind::uncompared_requests) {
     needs_fresh_runs_ = !is_fresh_;
-    if (is_fresh_) note_obstacle(obstacle);
+    if (is_fresh_) note_obstacle(obstacle, kind);
   }
 
   bool is_damage(const std::string& object) const {
@@ -132,20 +234,24 @@ class GroupTest::RaceTest {
     return found.has_error ? RaceRank::error : RaceRank::minor;
   }
 
-  /// If a finding stands for this difference too, it gets its objects.
+  /// Damage is known if the findings show all of it. Otherwise accepting them would hide it.
   bool is_known(const Comparison& found) {
     const RaceRank rank = rank_of(found);
-    const auto known = std::ranges::find_if(group_.findings_, [&](const RaceFinding& one) {
-      const auto is_shared = [&](const DataDifference& other) {
-        return is_damage(other.object) && one.objects.contains(other.object);
-      };
-      return rank == RaceRank::damaged_data ? std::ranges::any_of(found.differences, is_shared)
-                                            : one.rank <= rank;
-    });
-    if (known == group_.findings_.end()) return false;
-    for (const DataDifference& one : found.differences) known->objects.insert(one.object);
+    std::vector<std::string> shown;
+    for (const RaceFinding& one : group_.findings_)
+      std::ranges::copy(shown_names_of(one), std::back_inserter(shown));
+    const auto is_shown = [&, filter = DataFilter(shown)](const DataDifference& one) {
+      return !is_damage(one.object) ||
+             std::ranges::all_of(one.names, std::bind_front(&DataFilter::accepts, &filter));
+    };
+    const auto known = std::ranges::find_if(
+        group_.findings_, [&](const RaceFinding& one) { return one.rank <= rank; });
+    if (known == group_.findings_.end() ||
+        !std::ranges::all_of(found.differences | std::views::take(most_shown_differences),
+                             is_shown))
+      return false;
     if (!known->saved) known->saved = race_.saved;
-    status_ = Status::violated;
+    result_.result = LedgerStatus::violated;
     return true;
   }
 
@@ -154,17 +260,26 @@ class GroupTest::RaceTest {
     return state_.run_traced(scenario);
   }
 
+  /// An invariant that fails without the overlap too, as one about the whole load may, says nothing
+  /// about the overlap. Then the data that it reads must be that of a serial order.
+  void check_data_of_invariant(const Outcome& outcome) {
+    if (compares_data_) return;
+    const Comparison found = SerialOrders(serial_).examine(outcome);
+    const auto is_read = [&](const auto& one) { return is_read_by_failed_invariant(one, outcome); };
+    if (found.status == Status::unknown) give_up_on(found.obstacle);
+    if (std::ranges::any_of(found.differences, is_read)) give_up_on(fails_in_serial_order);
+  }
+
+  /// A job may repair an invariant that fails in the batch, so only a fresh run counts.
   void confirm_violation(const Outcome& outcome) {
-    if (order_in(outcome.scenario).units.back().is_repeat ||
-        unconfirmed_ == most_unconfirmed_violations ||
-        !passes_controls(outcome.scenario, same_invariant_as(outcome), runs_))
-      return;
+    if (order_in(outcome.scenario).units.back().is_repeat || needs_fresh_runs_) return;
+    if (!passes_controls(outcome.scenario, same_invariant_as(outcome), runs_))
+      return check_data_of_invariant(outcome);
     Outcome failed = run_traced(outcome.scenario);
-    if (!breaks_invariant(failed) ||
-        !passes_controls(failed.scenario, same_invariant_as(failed), fresh())) {
-      ++unconfirmed_;
-      return;
-    }
+    if (!has_data(failed)) return give_up_on(obstacle_of(failed));
+    if (!breaks_invariant(failed)) return;
+    if (!passes_controls(failed.scenario, same_invariant_as(failed), fresh()))
+      return give_up_on(fails_in_serial_order);
     if (CancellationScope::is_cancelled()) return;
     failed.kept_for = {"invariants"};
     test_cause(failed, fresh());
@@ -203,15 +318,10 @@ class GroupTest::RaceTest {
       return give_up_on(object + " differed from the serial orders in one run, but not in another");
     if (is_known(found)) return;
     add_window(failed, found, examined);
-    RaceFinding finding{.name = {},
-                        .rank = rank_of(found),
-                        .run = std::move(failed),
-                        .differences = found.differences};
-    for (const Comparison* one : {&std::as_const(found), &suspected}) {
-      for (const DataDifference& difference : one->differences)
-        finding.objects.insert(difference.object);
-    }
-    add(std::move(finding));
+    add({.name = {},
+         .rank = rank_of(found),
+         .run = std::move(failed),
+         .differences = found.differences});
   }
 
   void add_window(Outcome& failed, const Comparison& found, SerialOrders& examined) {
@@ -219,8 +329,12 @@ class GroupTest::RaceTest {
     // Another race of the same units must not widen the window.
     const auto has_same_difference = [&](const Outcome& other) {
       const Comparison moved = examined.compare(other, order);
-      const bool is_same = std::ranges::count(moved.differences, found.differences.front().object,
-                                              &DataDifference::object) > 0;
+      const DataDifference& first = found.differences.front();
+      const bool is_same = std::ranges::any_of(moved.differences, [&](const DataDifference& one) {
+        return one.object == first.object &&
+               (std::ranges::find_first_of(one.names, first.names) != one.names.end() ||
+                one.names[0] == one.object || first.names[0] == first.object);
+      });
       return moved.status == Status::violated && !is_same ? Status::holds : moved.status;
     };
     const Outcome control =
@@ -236,7 +350,7 @@ class GroupTest::RaceTest {
     finding.name = group_.group_.name;
     finding.group = group_.group_.number;
     finding.saved = race_.saved;
-    status_ = Status::violated;
+    result_.result = LedgerStatus::violated;
     group_.findings_.push_back(std::move(finding));
     if (group_.on_finding) group_.on_finding(group_.findings_.back());
   }
@@ -245,28 +359,29 @@ class GroupTest::RaceTest {
   BatchState& state_;
   const Race& race_;
   const bool is_fresh_;
+  const bool compares_data_;
   RememberedRuns runs_;
   RememberedRuns other_fresh_runs_;
   SerialOrders serial_;
-  Status status_ = Status::holds;
+  LedgerEntry result_;
   bool needs_fresh_runs_ = false;
-  int unconfirmed_ = 0;
+  bool is_excused_ = false;
 };
 
-Status GroupTest::test(const Race& race, Experiments* batch) {
+LedgerEntry GroupTest::test(const Race& race, Experiments* batch) {
   if (std::ranges::count(findings_, RaceRank::broken_invariant, &RaceFinding::rank) > 0 &&
       !race.saved)
-    return Status::violated;
+    return {LedgerStatus::violated};
   Race careful = race;
   if (batch != nullptr && !state_.recording.needs_fresh_run(race.scenario)) {
     RaceTest quick(*this, race, *batch);
-    if (const std::optional<Status> status = quick.run()) return *status;
+    if (std::optional<LedgerEntry> result = quick.run()) return std::move(*result);
     Order order = order_in(race.scenario);
     order.late_work = std::max(
         *order.late_work, Duration(std::chrono::ceil<std::chrono::milliseconds>(quick.late_work)));
     careful.scenario = with_order(race.scenario, order);
   }
-  return RaceTest(*this, careful, state_.fresh).run().value_or(Status::unknown);
+  return RaceTest(*this, careful, state_.fresh).run().value_or(LedgerEntry());
 }
 
 std::vector<RaceFinding> GroupTest::take_findings() {
@@ -277,7 +392,6 @@ std::vector<RaceFinding> GroupTest::take_findings() {
       kept.push_back(std::move(finding));
       continue;
     }
-    kept.front().objects.merge(finding.objects);
     if (!kept.front().saved) kept.front().saved = finding.saved;
   }
   return kept;

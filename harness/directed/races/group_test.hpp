@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/ledger.hpp"
 #include "core/race_rank.hpp"
 #include "harness/directed/races/race_plan.hpp"
 #include "harness/directed/races/serial_orders.hpp"
@@ -19,22 +20,23 @@ struct RaceFinding {
   std::size_t group = 0;  // its number in the plan
   Outcome run{};          // a fresh one with a trace, and with its experiment if there was time
   std::vector<DataDifference> differences{};
-  std::set<std::string> objects{};  // that differ in any interleaving which it stands for
   std::optional<std::size_t> saved{};
 };
+
+/// The names of the differences that a report shows. See DataDifference::names.
+std::set<std::string> shown_names_of(const RaceFinding& finding);
 
 /// What the groups of one batch have in common, and what they have shown.
 struct BatchState {
   const Recording& recording;
   Experiments& fresh;
   std::function<Outcome(const Scenario&)> run_traced;
-  bool compares_data = true;  // Otherwise only the invariants count.
+  bool compares_data = true;  // Otherwise only the invariants count, except in a saved race.
 
   std::set<std::string> noise{};            // It varies between fresh runs too.
   std::set<std::string> single_threaded{};  // groups whose replicas serve one request at a time
   std::set<std::string> not_compared{};
   std::set<std::string> unread_stores{};
-  std::string obstacle{};
   std::uint64_t experiments = 0;
 };
 
@@ -44,10 +46,12 @@ class GroupTest {
       : group_(group), filter_(std::move(filter)), state_(state) {}
 
   /// Runs the race in the batch. Without one, or if the programs' memory may have changed the
-  /// results there, it uses fresh runs.
-  Status test(const Race& race, Experiments* batch);
+  /// results there, it uses fresh runs. A race that differs only in accepted data is excused.
+  LedgerEntry test(const Race& race, Experiments* batch);
   /// Of the findings that are no damage, only the most serious one remains.
   std::vector<RaceFinding> take_findings();
+  /// The accepted patterns that have hidden a difference.
+  const std::set<std::string>& used_patterns() const { return used_patterns_; }
 
   std::function<void(const RaceFinding&)> on_finding{};
 
@@ -58,6 +62,7 @@ class GroupTest {
   const DataFilter filter_;
   BatchState& state_;
   std::vector<RaceFinding> findings_;
+  std::set<std::string> used_patterns_;
 };
 
 }  // namespace lockstep::directed

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/without_ids.hpp"
+#include "harness/directed/value_pattern.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -89,7 +90,7 @@ std::set<std::string> sessions_in(const std::vector<Example>& examples,
   return sessions;
 }
 
-std::set<std::string> remove_bookkeeping(std::vector<Example>& examples, const Flows& flows) {
+std::set<std::string> mark_bookkeeping(std::vector<Example>& examples, const Flows& flows) {
   std::set<std::string> readers;
   std::map<std::string, std::set<std::string>> writers;
   for (const Example& example : examples) {
@@ -111,10 +112,29 @@ std::set<std::string> remove_bookkeeping(std::vector<Example>& examples, const F
   };
   for (Example& example : examples) {
     if (!flows.is_recorded(example.request)) continue;
-    for (FootprintStatement& statement : example.summary.footprint.statements)
-      std::erase_if(statement.uses, is_bookkeeping);
+    Footprint rest = example.summary.footprint;
+    std::size_t removed = 0;
+    for (FootprintStatement& statement : rest.statements)
+      removed += std::erase_if(statement.uses, is_bookkeeping);
+    if (removed > 0) example.without_bookkeeping = std::move(rest);
   }
   return objects;
+}
+
+bool only_refreshes(const Outcome& alone) {
+  const UnitLog& log = unit_log_of(alone);
+  std::set<std::string> overwritten;
+  for (const std::size_t index : log.units.at(order_in(alone.scenario).compared_from).events) {
+    for (const DataAccess& access : alone.record.events->events[index].accesses) {
+      if (!access.writes() || access.kind == DataAccess::Kind::expire) continue;
+      if (access.kind != DataAccess::Kind::overwrite || !overwritten.insert(access.object).second)
+        return false;
+    }
+  }
+  Data data = log.data;
+  for (DataItem& item : data)
+    std::erase_if(item.fields, [](const auto& field) { return is_time(field.second); });
+  return DataFilter({std::string(responses_object)}).changes_in(data).empty();
 }
 
 }  // namespace lockstep::directed

@@ -18,9 +18,12 @@ void add_cookies_of(const Outcome& outcome, std::set<std::string>& cookies);
 std::set<std::string> sessions_in(const std::vector<Example>& examples,
                                   const std::set<std::string>& cookies);
 
-/// Removes from the footprints of recorded requests the writes that most GET requests make too,
-/// such as the time of the last login. With those, all requests would seem to conflict. Returns the
-/// objects to which they write more than a time.
-std::set<std::string> remove_bookkeeping(std::vector<Example>& examples, const Flows& flows);
+/// Sets Example::without_bookkeeping, which leaves out the writes that most recorded GET requests
+/// make too, such as the time of the last login. The races through only those come last. Returns
+/// the objects to which they write more than a time.
+std::set<std::string> mark_bookkeeping(std::vector<Example>& examples, const Flows& flows);
+
+/// See Example::only_refreshes. It is about the first compared unit, which only jobs may follow.
+bool only_refreshes(const Outcome& alone);
 
 }  // namespace lockstep::directed

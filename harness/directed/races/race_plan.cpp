@@ -19,7 +19,7 @@ constexpr std::uint64_t most_experiments_per_batch = 80;
 constexpr std::uint64_t wanted_batches = 8;
 constexpr std::size_t serial_experiments = 3;
 constexpr std::size_t most_triples_of_unit = 2;
-/// A rare branch that needs more flows meets only itself and its cause.
+/// The races of a rare branch that needs more flows come last.
 constexpr std::size_t most_flows_of_shared_state = 8;
 
 /// The examples of one branch of a unit, which differ in their IDs.
@@ -35,6 +35,13 @@ std::size_t stops_between(const Example& one, const Example& other,
   return stops_of(one.summary.footprint, {other.summary.footprint}, rows).size() +
          stops_of(other.summary.footprint, {one.summary.footprint}, rows).size();
 }
+
+const Footprint& main_footprint_of(const Example& example) {
+  return example.without_bookkeeping ? *example.without_bookkeeping : example.summary.footprint;
+}
+
+/// The races of two different units, from the most to the least likely to do damage.
+enum class PairRank : std::uint8_t { two_writers, with_reader, rare_branch, only_bookkeeping };
 
 class RacePlanner {
  public:
@@ -68,18 +75,22 @@ class RacePlanner {
       for (const Example* example : branch) add_race_with_cause(*example);
     }
     const std::size_t first_pair = groups_.size();
+    std::vector<const Variants*> paired = main_;
+    paired.insert(paired.end(), rare_.begin(), rare_.end());
     for (std::size_t a = 0; a < main_.size(); ++a) {
-      for (std::size_t b = a + 1; b < main_.size(); ++b) add_pair(*main_[a], *main_[b]);
+      for (std::size_t b = a + 1; b < main_.size(); ++b) add_pair(*main_[a], *main_[b], false);
     }
-    // A unit that only reads can answer wrongly, but it damages nothing.
+    for (std::size_t b = main_.size(); b < paired.size(); ++b) {
+      for (std::size_t a = 0; a < b; ++a) add_pair(*paired[a], *paired[b], true);
+    }
     std::span pairs = std::span(groups_).subspan(first_pair);
-    sort_stably_by(
-        pairs, [this](const RaceGroup& group) { return !has_two_writers_.contains(group.name); });
+    sort_stably_by(pairs, [this](const RaceGroup& group) { return ranks_.at(group.name); });
     put_likely_recorded_races_first(first_unsaved, first_pair);
     numbers_.clear();
     for (std::size_t i = 0; i < groups_.size(); ++i) numbers_[groups_[i].name] = i;
-    for (const Variants* branch : main_) add_races_with_jobs(*branch->front());
+    for (const Variants* branch : paired) add_races_with_jobs(*branch->front());
     for (const Variants* branch : main_) add_triples(*branch->front());
+    find_lone_writers();
     const std::uint64_t experiments_per_batch =
         std::clamp(expected_experiments(groups_) / wanted_batches, least_experiments_per_batch,
                    most_experiments_per_batch);
@@ -108,21 +119,32 @@ class RacePlanner {
                         fmt::join(summary.changes, " "))};
   }
 
-  /// The first branch of each unit that succeeds, and each further one that changes other data. A
-  /// recorded request has only a few, in each of which somebody has tried something else.
+  /// The main branches are the first of each unit that succeeds, and each further one that changes
+  /// other data. A recorded request has only a few, in each of which somebody has tried something
+  /// else. A refusal that writes nothing is allowed in every race, so it needs no rival.
   void find_main_branches() {
     std::map<std::string, std::set<std::string>> changes;  // by the unit's name
     for (const Variants& branch : branches_) {
       const Example& first = *branch.front();
-      if (!first.summary.has_succeeded) continue;
-      const auto [known, is_new] = changes.try_emplace(flows_.name_of(unit_of(first)));
-      const bool changes_more = !std::ranges::includes(known->second, first.summary.changes);
-      const bool is_recorded = flows_.is_recorded(unit_of(first));
-      if (!is_new && !is_recorded &&
-          (!changes_more || first.state.size() > most_flows_of_shared_state))
+      if (!first.summary.has_succeeded) {
+        if (!first.summary.changes.empty()) rare_.push_back(&branch);
         continue;
-      known->second.insert(first.summary.changes.begin(), first.summary.changes.end());
-      main_.push_back(&branch);
+      }
+      const auto [known, is_new] = changes.try_emplace(flows_.name_of(unit_of(first)));
+      const bool is_main = is_new || flows_.is_recorded(unit_of(first)) ||
+                           (!std::ranges::includes(known->second, first.summary.changes) &&
+                            first.state.size() <= most_flows_of_shared_state);
+      if (is_main) known->second.insert(first.summary.changes.begin(), first.summary.changes.end());
+      (is_main ? main_ : rare_).push_back(&branch);
+    }
+  }
+
+  void find_lone_writers() {
+    for (const Variants& branch : branches_) {
+      const OrderedUnit unit = unit_of(*branch.front());
+      if (!unit.is_job() && !branch.front()->summary.changes.empty() &&
+          !raced_loads_.contains(unit.load) && !flows_.is_recorded(unit))
+        plan_.lone_writers.insert(flows_.name_of(unit));
     }
   }
 
@@ -197,20 +219,23 @@ class RacePlanner {
     return order;
   }
 
-  /// The rivals go to another replica than the first unit.
-  void add(std::optional<Order> order, std::size_t stops, bool stops_only_first,
-           bool is_of_one_kind = false) {
-    if (!order) return;
+  /// The rivals go to another replica than the first unit. Returns null if it has added no race.
+  Race* add(std::optional<Order> order, std::size_t stops, bool stops_only_first,
+            bool is_of_one_kind = false) {
+    if (!order) return nullptr;
     const OrderedUnit& first = order->units[order->compared_from];
     for (OrderedUnit& rival : std::span(order->units).subspan(order->compared_from + 1)) {
-      if (rival.is_job() && rival == first && flows_.replicas_for(rival).size() < 2) return;
+      if (rival.is_job() && rival == first && flows_.replicas_for(rival).size() < 2) return nullptr;
       if (!rival.is_job()) rival.node = flows_.replicas_for(rival).back();
     }
     const Scenario scenario = flows_.scenario_of(*order);
-    if (!planned_.insert(order_text(*order)).second) return;
+    if (!planned_.insert(order_text(*order)).second) return nullptr;
+    for (const OrderedUnit& unit : std::span(order->units).subspan(order->compared_from))
+      raced_loads_.insert(unit.load);
     Race& race = add(scenario, stops);
     race.stops_only_first = stops_only_first;
     race.is_of_one_kind = is_of_one_kind;
+    return &race;
   }
 
   std::string name_of_group(const Order& order) const {
@@ -247,7 +272,8 @@ class RacePlanner {
     if (!first.summary.footprint.writes() &&
         (is_recorded || std::ranges::count(main_, &branch) == 0))
       return;
-    add(order_for({first, first}), stops_between(first, first) / 2, true, true);
+    Race* const race = add(order_for({first, first}), stops_between(first, first) / 2, true, true);
+    if (race != nullptr) race->must_succeed = first.summary.has_succeeded && first.position == 0;
     if (stops_between(first, first) == 0 && !is_recorded) return;
     add_repeat(first);
     for (const Example* other : std::span(branch).subspan(is_recorded ? 1 : branch.size())) {
@@ -293,9 +319,8 @@ class RacePlanner {
     return rival;
   }
 
-  /// A recording has every page that was visited. One that only reads is raced if it can see a
-  /// change between two of its own statements.
-  void add_recorded_pair(const Variants& one, const Variants& other) {
+  /// Of the variants of two recorded requests, those that need the fewest earlier ones.
+  std::vector<Example> recorded_pair_of(const Variants& one, const Variants& other) const {
     std::vector<Example> pair{*one.front(), *other.front()};
     for (const Example* a : one) {
       for (const Example* b : other) {
@@ -303,45 +328,56 @@ class RacePlanner {
       }
     }
     if (!pair[1].summary.footprint.writes()) std::swap(pair[0], pair[1]);
-    const Footprint& first = pair[0].summary.footprint;
-    const std::size_t stops =
-        first.writes() ? stops_between(pair[0], pair[1], RowMatch::any_rows)
-                       : stops_of(first, {pair[1].summary.footprint}, RowMatch::any_rows).size();
-    if (stops == 0) return;
-    last_name_.clear();
-    add(order_for(pair), stops, !first.writes());
-    if (!first.writes()) return;
-    has_two_writers_.insert(last_name_);
-    const auto path_of = [this](const Example& example) {
-      const std::string name = flows_.name_of(example.request);
-      return name.substr(name.find(' ') + 1);
-    };
-    if (path_of(pair[0]) == path_of(pair[1])) on_one_path_.insert(last_name_);
+    return pair;
   }
 
-  /// Of their variants, it takes the two with the most in common.
-  void add_pair(const Variants& one, const Variants& other) {
-    if (stops_between(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
-    if (flows_.is_recorded(one.front()->request) || flows_.is_recorded(other.front()->request))
-      return add_recorded_pair(one, other);
+  /// Of the variants of two written requests, those with the most in common. Empty if they never
+  /// use the same rows.
+  std::vector<Example> written_pair_of(const Variants& one, const Variants& other) const {
+    if (std::optional<Example> aimed = aimed_at(*other.front(), *one.front()))
+      return {*one.front(), std::move(*aimed)};
     std::vector<Example> pair;
     std::size_t stops = 0;
-    if (std::optional<Example> aimed = aimed_at(*other.front(), *one.front())) {
-      pair = {*one.front(), std::move(*aimed)};
-      stops = stops_between(pair[0], pair[1], RowMatch::any_rows);
-    }
-    for (const Example* a : pair.empty() ? one : Variants()) {
+    for (const Example* a : one) {
       for (const Example* b : other) {
         if (stops_between(*a, *b) <= stops) continue;
         pair = {*a, *b};
         stops = stops_between(*a, *b);
       }
     }
+    return pair;
+  }
+
+  static PairRank rank_of(const std::vector<Example>& pair, bool is_rare) {
+    const Footprint& first = main_footprint_of(pair[0]);
+    const Footprint& second = main_footprint_of(pair[1]);
+    if (stops_of(first, {second}, RowMatch::any_rows).empty() &&
+        stops_of(second, {first}, RowMatch::any_rows).empty())
+      return PairRank::only_bookkeeping;
+    if (is_rare) return PairRank::rare_branch;
+    return first.writes() && second.writes() ? PairRank::two_writers : PairRank::with_reader;
+  }
+
+  /// Two units that only write back what they have read leave nothing for each other to notice.
+  void add_pair(const Variants& one, const Variants& other, bool is_rare) {
+    if (stops_between(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
+    const bool is_recorded =
+        flows_.is_recorded(one.front()->request) || flows_.is_recorded(other.front()->request);
+    const std::vector<Example> pair =
+        is_recorded ? recorded_pair_of(one, other) : written_pair_of(one, other);
     if (pair.empty()) return;
-    last_name_.clear();
-    add(order_for(pair), stops, false);
-    if (pair[0].summary.footprint.writes() && pair[1].summary.footprint.writes())
-      has_two_writers_.insert(last_name_);
+    const PairRank rank = rank_of(pair, is_rare);
+    if ((rank == PairRank::only_bookkeeping && pair[0].only_refreshes && pair[1].only_refreshes) ||
+        add(order_for(pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) == nullptr)
+      return;
+    PairRank& known = ranks_.try_emplace(last_name_, rank).first->second;
+    known = std::min(known, rank);
+    const auto path_of = [this](const Example& example) {
+      const std::string name = flows_.name_of(example.request);
+      return name.substr(name.find(' ') + 1);
+    };
+    if (is_recorded && rank == PairRank::two_writers && path_of(pair[0]) == path_of(pair[1]))
+      on_one_path_.insert(last_name_);
   }
 
   /// A job can begin while its own request is still open, or follow a rival at once.
@@ -369,12 +405,12 @@ class RacePlanner {
 
   /// Three requests show more than their pairs if each meets the next one in a single statement.
   void add_triples(const Example& unit) {
-    if (flows_.is_recorded(unit.request) && !unit.summary.footprint.writes()) return;
+    if (flows_.is_recorded(unit.request) && !main_footprint_of(unit).writes()) return;
     std::vector<std::pair<const Example*, std::size_t>> rivals;
     for (const Variants* branch : main_) {
       const Example& rival = *branch->front();
       const std::vector<std::size_t> places =
-          conflicts_of(unit.summary.footprint, {rival.summary.footprint});
+          conflicts_of(main_footprint_of(unit), {main_footprint_of(rival)});
       if (places.size() == 1 && rival.request.load != unit.request.load && !unit_of(rival).is_job())
         rivals.emplace_back(&rival, places.front());
     }
@@ -382,7 +418,7 @@ class RacePlanner {
     for (const auto& [early, early_place] : rivals) {
       for (const auto& [late, late_place] : rivals) {
         if (early_place >= late_place ||
-            conflicts_of(early->summary.footprint, {late->summary.footprint}).empty())
+            conflicts_of(main_footprint_of(*early), {main_footprint_of(*late)}).empty())
           continue;
         if (++count <= most_triples_of_unit)
           add(order_for({unit, *early, *late}), 1 + serial_experiments, true);
@@ -394,10 +430,12 @@ class RacePlanner {
   const bool with_repeats_;
   std::vector<Variants> branches_;
   std::vector<const Variants*> main_;
+  std::vector<const Variants*> rare_;
   std::vector<RaceGroup> groups_;
   std::map<std::string, std::size_t> numbers_;  // of the groups, by name
   std::set<std::string> planned_;               // the orders
-  std::set<std::string> has_two_writers_;
+  std::map<std::string, PairRank> ranks_;       // of the groups with two different units
+  std::set<std::size_t> raced_loads_;
   std::set<std::string> on_one_path_;
   std::string last_name_;
   RacePlan plan_;

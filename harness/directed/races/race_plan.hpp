@@ -3,6 +3,7 @@
 // batches. The plan does not depend on the number of cores or shards.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ struct Race {
   Scenario scenario;
   bool stops_only_first = false;  // Otherwise each unit is stopped in turn.
   bool is_of_one_kind = false;    // Both units have the same code.
+  bool must_succeed = false;      // The first unit has succeeded in this state.
   std::size_t expected_experiments = 0;
   std::optional<std::size_t> saved{};  // which of the saved findings it repeats
 };
@@ -29,6 +31,8 @@ struct RaceGroup {
 
 struct RacePlan {
   std::vector<std::vector<RaceGroup>> batches{};
+  /// The units that write, but that nothing can overlap, because their load has only one sender.
+  std::set<std::string> lone_writers{};
 };
 
 struct SavedRace {

@@ -7,7 +7,9 @@
 #include <deque>
 
 #include "core/cancellation.hpp"
+#include "core/finding.hpp"
 #include "core/sorting.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -34,6 +36,18 @@ std::vector<std::string> patterns_for(const std::vector<std::string>& accepted,
   return patterns;
 }
 
+constexpr const char* all_data = "*";
+
+LedgerKey key_of(const RaceGroup& group, std::size_t race) {
+  return {LedgerKey::Kind::overlap,
+          group.races.size() == 1 ? group.name : fmt::format("{} (case {})", group.name, race + 1)};
+}
+
+Gap time_obstacle() {
+  return {GapKind::out_of_time, "the test ended too early",
+          "Give it more time with --budget, or split it with --shard."};
+}
+
 std::uint64_t races_in(const std::vector<RaceGroup>& batch) {
   std::uint64_t count = 0;
   for (const RaceGroup& group : batch) count += group.races.size();
@@ -45,8 +59,7 @@ class RaceSearch {
   RaceSearch(const Outcome& busy, const RaceOptions& options, Experiments& fresh)
       : options_(options), fresh_(fresh), flows_(busy, options.longest_stop, fresh) {
     if (!options.has_only_saved)
-      recording =
-          record_requests(flows_, unit_log_of(busy).requests, DataFilter(options.accepted), fresh);
+      recording = record_requests(flows_, unit_log_of(busy).requests, options.compares_data, fresh);
     if (!recording.obstacle.empty()) recording.examples.clear();
     plan = plan_races(flows_, recording, options.saved, options.compares_data);
   }
@@ -72,11 +85,14 @@ class RaceSearch {
       result.planned_races += races_in(*own[i]);
       if (i <= first_bug_) add_part(result, std::move(parts[i]));
     }
+    if (result.obstacle.empty()) add_unplanned(result);
     std::erase_if(result.raced,
                   [&](const std::string& name) { return !result.is_writer.contains(name); });
-    const DataFilter accepted(options_.accepted);
-    std::erase_if(result.unread_stores,
-                  [&](const std::string& store) { return accepted.ignores(store); });
+    for (const std::string& entry : options_.accepted) {
+      if (std::erase_if(result.unread_stores,
+                        std::bind_front(&DataFilter::accepts, DataFilter({entry}))) > 0)
+        result.used_entries.insert(entry);
+    }
     sort_stably_by(result.findings, &RaceFinding::rank);
     result.was_cut_short = CancellationScope::is_cancelled();
     return result;
@@ -90,6 +106,7 @@ class RaceSearch {
     RaceResult result{.experiments = recording.experiments,
                       .sign_of_memory = recording.sign_of_memory,
                       .obstacle = recording.obstacle,
+                      .has_compared_data = recording.has_compared_data || options_.has_only_saved,
                       .not_compared = recording.ignored,
                       .unread_stores = recording.unread_stores,
                       .saved = std::vector<std::optional<Status>>(options_.saved.size())};
@@ -98,21 +115,50 @@ class RaceSearch {
       if (!unit.is_job() && example.summary.has_succeeded)
         result.is_writer[flows_.endpoint_of(unit)] |= example.summary.footprint.writes();
     }
-    if (!result.obstacle.empty() || options_.has_only_saved) return result;
-    if (plan.batches.empty() && flows_.loads().size() < 2) {
-      result.obstacle =
-          "no two requests or jobs can overlap. Give a load a `concurrency` of at least 2";
-    } else if (!recording.has_compared_data) {
-      result.obstacle = "the requests changed no row or key that could be compared";
-    }
     return result;
+  }
+
+  /// The user may accept all of one race, and then it need not be tested.
+  void enter(const LedgerKey& key, const std::string& race, LedgerEntry entry,
+             RaceResult& result) const {
+    const std::string whole = fmt::format("{}{}{}", all_data, before_race_name, race);
+    if (entry.status() == LedgerStatus::not_tested && entry.obstacle &&
+        std::ranges::count(options_.accepted, whole) > 0) {
+      entry.result = LedgerStatus::excused;
+      result.used_entries.insert(whole);
+    }
+    result.ledger.settle(key, entry.result);
+    if (!entry.obstacle) return;
+    if (entry.obstacle->kind != GapKind::out_of_time) {
+      std::string& remedy = entry.obstacle->remedy;
+      remedy = fmt::format("{} To leave this overlap out, add --accept {}.",
+                           remedy.empty() ? "Fix that problem." : remedy,
+                           shell_word(fmt::format("{}:{}", not_serializable_risk, whole)));
+    }
+    result.ledger.obstruct(key, *entry.obstacle);
+  }
+
+  /// With invariants, the search under faults says whether the requests compete.
+  void add_unplanned(RaceResult& result) const {
+    const auto add = [&](const std::string& unit, const Gap& obstacle) {
+      const std::string race = unit + " with itself";
+      enter({LedgerKey::Kind::overlap, race}, race, {.obstacle = obstacle}, result);
+    };
+    for (const auto& [unit, reason] : recording.missing_examples)
+      add(unit, {GapKind::uncompared_requests, reason,
+                 "Let the requests behave the same whenever the data is the same."});
+    if (!options_.compares_data) return;
+    for (const std::string& unit : plan.lone_writers)
+      add(unit, {GapKind::no_competition, "no other request or job can overlap it",
+                 "Give its load a `concurrency` of at least 2.", GapEffect::forbids_pass});
   }
 
   static void add_part(RaceResult& whole, RaceResult part) {
     whole.experiments += part.experiments;
     whole.tested_races += part.tested_races;
     if (whole.sign_of_memory.empty()) whole.sign_of_memory = part.sign_of_memory;
-    if (whole.obstacle.empty()) whole.obstacle = part.obstacle;
+    whole.ledger.add(part.ledger);
+    whole.used_entries.merge(part.used_entries);
     whole.raced.merge(part.raced);
     whole.not_compared.merge(part.not_compared);
     whole.unread_stores.merge(part.unread_stores);
@@ -133,22 +179,52 @@ class RaceSearch {
     }
   }
 
-  /// Returns the number of races that it has tested.
-  std::uint64_t test_races(const std::vector<RaceGroup>& batch, std::deque<GroupTest>& tests,
-                           Experiments* runs, RaceResult& result, const bool& has_bug) {
-    std::uint64_t count = 0;
+  /// For each group of a batch, the results of the races that were run.
+  using BatchResults = std::vector<std::vector<LedgerEntry>>;
+
+  BatchResults test_races(const std::vector<RaceGroup>& batch, std::deque<GroupTest>& tests,
+                          Experiments* runs, const bool& has_bug) {
+    BatchResults results(batch.size());
     for (std::size_t i = 0; i < batch.size(); ++i) {
       for (const Race& race : batch[i].races) {
-        if (CancellationScope::is_cancelled() || (has_bug && options_.ends_at_bug)) return count;
-        const Status status = tests[i].test(race, runs);
-        if (CancellationScope::is_cancelled() && status != Status::violated) return count;
-        if (race.saved) result.saved[*race.saved] = status;
-        if (!race.saved && status != Status::unknown) note_raced(order_in(race.scenario), result);
+        if (CancellationScope::is_cancelled() || (has_bug && options_.ends_at_bug)) return results;
+        LedgerEntry entry = tests[i].test(race, runs);
+        if (CancellationScope::is_cancelled() && entry.result != LedgerStatus::violated)
+          return results;
+        results[i].push_back(std::move(entry));
         note_progress(race.expected_experiments);
-        ++count;
       }
     }
-    return count;
+    return results;
+  }
+
+  /// Unless the batch has passed its own check, only its violations count.
+  void add_results(const RaceGroup& group, const std::vector<LedgerEntry>& entries, bool is_checked,
+                   RaceResult& result) const {
+    for (std::size_t i = 0; i < group.races.size(); ++i) {
+      const bool counts =
+          i < entries.size() && (is_checked || entries[i].result == LedgerStatus::violated);
+      const LedgerEntry entry = counts ? entries[i] : LedgerEntry{.obstacle = time_obstacle()};
+      enter(key_of(group, i), group.name, entry, result);
+      const Race& race = group.races[i];
+      const bool is_tested = entry.status() != LedgerStatus::not_tested;
+      result.tested_races += is_tested ? 1 : 0;
+      if (race.saved) {
+        result.saved[*race.saved] = entry.result == LedgerStatus::violated ? Status::violated
+                                    : is_tested                            ? Status::holds
+                                                                           : Status::unknown;
+      } else if (is_tested) {
+        note_raced(order_in(race.scenario), result);
+      }
+    }
+  }
+
+  void note_used_entries(const RaceGroup& group, const GroupTest& test, RaceResult& result) const {
+    const auto is_used = [&](const std::string& one) { return test.used_patterns().contains(one); };
+    for (const std::string& entry : options_.accepted) {
+      if (std::ranges::any_of(patterns_for({entry}, group.name), is_used))
+        result.used_entries.insert(entry);
+    }
   }
 
   RaceResult test_batch(const std::vector<RaceGroup>& batch, std::size_t number) {
@@ -168,19 +244,22 @@ class RaceSearch {
     }
     const std::unique_ptr<Experiments> runs = fresh_.start_batch();
     if (runs) finish_one_time_work(recording, flows_, *runs);
-    result.tested_races = test_races(batch, tests, runs.get(), result, has_bug);
-    if (runs && !has_bug && !runs->is_unaffected_by_memory() &&
-        !CancellationScope::is_cancelled()) {
+    BatchResults results = test_races(batch, tests, runs.get(), has_bug);
+    const bool is_sound = !runs || has_bug || runs->is_unaffected_by_memory();
+    const bool is_checked = !runs || !CancellationScope::is_cancelled();
+    if (is_checked && !is_sound) {
       result.sign_of_memory = batch.front().name;
-      result.tested_races = test_races(batch, tests, nullptr, result, has_bug);
+      results = test_races(batch, tests, nullptr, has_bug);
     }
     for (std::size_t first = first_bug_; has_bug && options_.ends_at_bug && number < first;) {
       if (first_bug_.compare_exchange_weak(first, number)) break;
     }
-    for (GroupTest& test : tests)
-      std::ranges::move(test.take_findings(), std::back_inserter(result.findings));
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      add_results(batch[i], results[i], is_checked, result);
+      note_used_entries(batch[i], tests[i], result);
+      std::ranges::move(tests[i].take_findings(), std::back_inserter(result.findings));
+    }
     result.experiments = state.experiments;
-    if (!CancellationScope::is_cancelled()) result.obstacle = state.obstacle;
     result.not_compared = std::move(state.not_compared);
     result.unread_stores = std::move(state.unread_stores);
     return result;
@@ -197,8 +276,8 @@ class RaceSearch {
 }  // namespace
 
 std::string accepted_entry_of(const RaceFinding& finding) {
-  return fmt::format("{}{}{}", fmt::join(finding.objects, between_objects), before_race_name,
-                     finding.name);
+  return fmt::format("{}{}{}", fmt::join(shown_names_of(finding), between_objects),
+                     before_race_name, finding.name);
 }
 
 std::string race_named_in(const std::string& entry) {

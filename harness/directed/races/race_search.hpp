@@ -24,7 +24,7 @@ struct RaceOptions {
   std::vector<std::string> accepted{};
   std::vector<SavedRace> saved{};  // Their units are tried first, at each of today's statements.
   bool has_only_saved = false;
-  bool compares_data = true;  // Otherwise only the invariants count.
+  bool compares_data = true;  // Otherwise only the invariants count, except in a saved race.
   bool ends_at_bug = false;
   std::uint64_t shard = 0;
   std::uint64_t shards = 1;
@@ -42,7 +42,11 @@ struct RaceResult {
   std::uint64_t tested_races = 0;
   bool was_cut_short = false;
   std::string sign_of_memory{};  // see Recording
-  std::string obstacle{};        // why a race could have gone unnoticed
+  std::string obstacle{};        // why the requests could not be recorded, so that there is no plan
+  /// Each planned overlap of this shard, and those that should have been planned.
+  TestLedger ledger{};
+  bool has_compared_data = true;
+  std::set<std::string> used_entries{};  // those of RaceOptions::accepted that have had an effect
   std::set<std::string> not_compared{};
   std::set<std::string> unread_stores{};  // that were written, and are not accepted
   /// For each request that has succeeded, by its name.
@@ -53,7 +57,8 @@ struct RaceResult {
   std::vector<std::optional<Status>> saved{};
 };
 
-/// What accepts this finding, but no other race on the same data: "orders in POST /a with itself".
+/// What accepts the differences that this finding shows, but no other, and no other race on the
+/// same data: "orders.total in POST /a with itself".
 std::string accepted_entry_of(const RaceFinding& finding);
 /// The name of the race in such an entry.
 std::string race_named_in(const std::string& entry);

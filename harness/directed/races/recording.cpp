@@ -6,7 +6,6 @@
 #include <ranges>
 #include <tuple>
 
-#include "harness/directed/expected_data.hpp"
 #include "harness/directed/races/known_branches.hpp"
 #include "harness/directed/races/minor_data.hpp"
 #include "harness/directed/unread_stores.hpp"
@@ -17,8 +16,8 @@ namespace {
 using Requests = std::vector<OrderedUnit>;
 using FlowSummary = std::vector<UnitSummary>;
 
-constexpr std::size_t most_ids_of_load = 4;
-constexpr std::size_t most_other_flows_for_value = 16;
+/// A further ID is an example only if its request takes another branch.
+constexpr std::size_t most_alike_ids_of_load = 4;
 constexpr int most_recordings = 4;
 
 /// A run of some flows from the initial state.
@@ -45,8 +44,8 @@ bool affects(const FlowSummary& earlier, std::span<const UnitSummary> later) {
 
 class Recorder {
  public:
-  Recorder(Flows& flows, const DataFilter& filter, Experiments& fresh)
-      : flows_(flows), filter_(filter), fresh_(fresh), batch_(fresh.start_batch()) {}
+  Recorder(Flows& flows, bool compares_data, Experiments& fresh)
+      : flows_(flows), compares_data_(compares_data), fresh_(fresh), batch_(fresh.start_batch()) {}
 
   /// Returns false if requests work for longer than the flows allow, which it has corrected.
   bool record(Requests history, bool may_start_again) {
@@ -56,14 +55,14 @@ class Recorder {
       const LoadEvidence::Kind kind = flows_.loads()[load - 1].kind;
       if (kind == LoadEvidence::Kind::recorded) add_recorded(flows_.request(load, 1));
       if (kind != LoadEvidence::Kind::written) continue;
-      const std::size_t ids =
-          std::clamp<std::size_t>(flows_.loads()[load - 1].ids.size(), 1, most_ids_of_load);
+      const std::size_t ids = flows_.loads()[load - 1].ids.size();
       learn_from({flows_.request(load, 1), flows_.request(load, 2)}, true);
       for (std::size_t id = 2; id <= ids; ++id) add_variant(flows_.request(load, 1, id));
     }
     std::erase_if(history, [this](const OrderedUnit& one) { return flows_.is_recorded(one); });
     if (!history.empty()) learn_from(history, false);
-    result.minor_objects = remove_bookkeeping(result.examples, flows_);
+    note_loads_without_success();
+    result.minor_objects = mark_bookkeeping(result.examples, flows_);
     result.minor_objects.merge(logs_in(result.examples, flows_));
     result.minor_objects.merge(sessions_in(result.examples, cookies_));
     return !has_found_late_work_;
@@ -81,7 +80,7 @@ class Recorder {
     ++result.experiments;
     result.units += order_in(scenario).units.size();
     result.obstacle = obstacle_of(outcome);
-    if (!is_over() && has_overlapping_requests(outcome))
+    if (!is_over() && compares_data_ && has_overlapping_requests(outcome))
       result.obstacle = "a command sends several requests at once, so it has no serial order";
     result.unread_stores.merge(unread_stores_of(outcome));
     add_cookies_of(outcome, cookies_);
@@ -120,20 +119,23 @@ class Recorder {
     written_ = written_objects(first, result.background);
     std::ranges::set_difference(result.background.objects, written_,
                                 std::inserter(result.ignored, result.ignored.end()));
-    filter_.ignore(result.ignored);
-    is_all_noise_ = is_all_noise(first, second);
     if (!batch_) return;
     note_memory(tour, summaries(first), summaries(second),
                 written_objects(second, result.background));
-    if (is_all_noise_) is_all_noise_ = is_all_noise(first, fresh_.run_one(second.scenario));
   }
 
-  /// Whether nothing that an order has stored is the same when it is repeated.
-  bool is_all_noise(const Outcome& first, const Outcome& second) const {
-    const Data changes = filter_.changes_in(unit_log_of(first).data);
-    const Data repeated = filter_.changes_in(unit_log_of(second).data);
-    return ExpectedData(changes, changes).compares_stored_data() &&
-           !ExpectedData(changes, repeated).compares_stored_data();
+  /// Its requests may succeed only beside others, or only after a restart.
+  void note_loads_without_success() {
+    for (std::size_t load = 1; load <= flows_.loads().size() && !is_over(); ++load) {
+      const LoadEvidence& evidence = flows_.loads()[load - 1];
+      const auto is_success = [&](const Example& one) {
+        return one.request.load == load && one.summary.has_succeeded;
+      };
+      if (evidence.kind == LoadEvidence::Kind::written && evidence.has_succeeded &&
+          std::ranges::none_of(result.examples, is_success))
+        result.missing_examples[flows_.name_of(flows_.request(load, 1))] =
+            "its load never succeeds if the requests run one after the other";
+    }
   }
 
   /// Any load may read a cache of data that requests change. Work that is done only once, such as
@@ -174,9 +176,9 @@ class Recorder {
     FlowHistory history{requests, {}};
     if (is_over()) return history;
     written_.merge(written_objects(outcome, result.background));
-    const Data changes = filter_.changes_in(unit_log_of(outcome).data);
     result.has_compared_data |=
-        !is_all_noise_ && ExpectedData(changes, changes).compares_stored_data();
+        std::ranges::any_of(DataFilter().changes_in(unit_log_of(outcome).data),
+                            [](const DataItem& one) { return one.object != responses_object; });
     std::vector<UnitSummary> units = summaries(outcome);
     for (auto next = units.begin(); const OrderedUnit& request : requests) {
       const auto first = std::exchange(next, next + std::ssize(flows_.units_of(request)));
@@ -190,9 +192,10 @@ class Recorder {
     const Requests alone{request};
     const FlowHistory history = history_in(run(flows_.scenario_of(flows_.order_of(alone))), alone);
     for (std::size_t i = 0; !is_over() && i < history.flows[0].size(); ++i) {
-      known_[{request.load, i}].add(std::array{&history.flows[0][i]}, 0,
-                                    BranchDetail::every_statement);
-      result.examples.push_back({{}, request, i, history.flows[0][i]});
+      const std::optional<Branch> branch = known_[{request.load, i}].add(
+          std::array{&history.flows[0][i]}, 0, BranchDetail::every_statement);
+      if (branch || request.id <= most_alike_ids_of_load)
+        result.examples.push_back({{}, request, i, history.flows[0][i]});
     }
   }
 
@@ -206,6 +209,7 @@ class Recorder {
       for (UnitSummary& unit : flow)
         examples.push_back({state, request, examples.size(), std::move(unit)});
     }
+    if (!examples.empty()) examples.front().only_refreshes = only_refreshes(outcome);
     return examples;
   }
 
@@ -247,15 +251,15 @@ class Recorder {
     }
   }
 
-  /// The earlier flows that may be enough to reach the branch, with the fewest first.
+  /// The earlier flows that may be enough to reach a branch, from the fewest to all of them.
   static std::vector<std::vector<std::size_t>> states_for(const FlowHistory& history,
-                                                          UnitOfHistory place,
-                                                          const Branch& branch) {
+                                                          UnitOfHistory place) {
     const OrderedUnit& request = history.requests[place.flow];
     const auto own = std::span(history.flows[place.flow]).first(place.position + 1);
-    std::vector<std::vector<std::size_t>> states(4);
+    std::vector<std::vector<std::size_t>> states(5);
     for (std::size_t flow = 0; flow < place.flow; ++flow) {
       const FlowSummary& earlier = history.flows[flow];
+      states[4].push_back(flow);
       if (!std::ranges::all_of(earlier, &std::set<std::string>::empty, &UnitSummary::changes))
         states[3].push_back(flow);
       if (!affects(earlier, own)) continue;
@@ -264,10 +268,6 @@ class Recorder {
       if (other.load == request.load && other.id == request.id) states[1].push_back(flow);
       states[2].push_back(flow);
     }
-    // Most values that depend on many other loads are only copies of what those wrote.
-    if (!branch.values.empty() && states[2].size() > states[1].size() + most_other_flows_for_value)
-      states.resize(2);
-    if (!branch.values.empty() && states.size() > 3) states.resize(3);
     states.erase(std::unique(states.begin(), states.end()), states.end());
     if (states.size() > 1) std::erase(states, std::vector<std::size_t>());
     return states;
@@ -275,7 +275,7 @@ class Recorder {
 
   void add_example(const FlowHistory& history, UnitOfHistory place, const Branch& branch,
                    bool is_watched) {
-    for (const std::vector<std::size_t>& state : states_for(history, place, branch)) {
+    for (const std::vector<std::size_t>& state : states_for(history, place)) {
       Example example{{},
                       history.requests[place.flow],
                       place.position,
@@ -293,6 +293,14 @@ class Recorder {
       if (!state.empty()) example.cause = cause_of(example, history.flows[state.back()]);
       return result.examples.push_back(std::move(example));
     }
+    // The same history has given another value, so that one is random, and its statements have an
+    // example. A refusal that writes nothing is allowed in every race.
+    const UnitSummary& unit = history.flows[place.flow][place.position];
+    if (!branch.values.empty() || (!unit.has_succeeded && unit.changes.empty())) return;
+    const std::string name =
+        flows_.name_of(flows_.units_of(history.requests[place.flow]).at(place.position));
+    result.missing_examples[name] =
+        "it once took a branch that the same requests do not lead to again";
   }
 
   static std::shared_ptr<const Example> cause_of(const Example& example, const FlowSummary& last) {
@@ -305,13 +313,12 @@ class Recorder {
   }
 
   Flows& flows_;
-  DataFilter filter_;
+  const bool compares_data_;
   Experiments& fresh_;
   std::unique_ptr<Experiments> batch_;
   std::set<std::string> written_;
   std::set<std::string> cookies_;
   std::map<std::pair<std::size_t, std::size_t>, KnownBranches> known_;  // by load and position
-  bool is_all_noise_ = false;
   bool may_start_again_ = true;
   bool has_found_late_work_ = false;
 };
@@ -348,11 +355,11 @@ std::string obstacle_of(const Outcome& outcome) {
              : "a request never ended";
 }
 
-Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history,
-                          const DataFilter& filter, Experiments& fresh) {
+Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history, bool compares_data,
+                          Experiments& fresh) {
   std::uint64_t experiments = 0;
   for (int count = 1;; ++count) {
-    Recorder recorder(flows, filter, fresh);
+    Recorder recorder(flows, compares_data, fresh);
     const bool is_done = recorder.record(history, count < most_recordings);
     experiments = recorder.result.experiments += experiments;
     if (is_done) return std::move(recorder.result);

@@ -23,6 +23,10 @@ struct Example {
   /// The unit of the last flow of `state` that has changed its branch, as the sale of the last
   /// ticket does. It may be null.
   std::shared_ptr<const Example> cause{};
+  /// Its footprint without the writes that most pages make too; nothing if it has none of those.
+  std::optional<Footprint> without_bookkeeping{};
+  /// It writes each value once, and leaves it as it was, apart from times.
+  bool only_refreshes = false;
 };
 
 struct Recording {
@@ -37,6 +41,8 @@ struct Recording {
   /// have done such work, with the loads that use its data, each of them included.
   std::map<std::size_t, std::set<std::size_t>> one_time_work{};
   bool has_compared_data = false;
+  /// By the name of a unit, why something that it does has no example.
+  std::map<std::string, std::string> missing_examples{};
   std::string obstacle{};
   std::uint64_t experiments = 0;
   std::uint64_t units = 0;  // of those experiments
@@ -50,8 +56,9 @@ void finish_one_time_work(const Recording& recording, const Flows& flows, Experi
 /// Why the run of an order has no data; empty if it has.
 std::string obstacle_of(const Outcome& outcome);
 
-/// `history` has the requests of a busy run. It sets Flows::late_work.
-Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history,
-                          const DataFilter& filter, Experiments& fresh);
+/// `history` has the requests of a busy run. It sets Flows::late_work. Invariants need no serial
+/// order, so a command may send several requests at once unless the data is compared.
+Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history, bool compares_data,
+                          Experiments& fresh);
 
 }  // namespace lockstep::directed

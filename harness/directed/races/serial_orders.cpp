@@ -8,6 +8,7 @@
 #include <span>
 
 #include "core/without_ids.hpp"
+#include "harness/directed/races/blind_cycles.hpp"
 #include "harness/directed/races/recording.hpp"
 
 namespace lockstep::directed {
@@ -114,8 +115,9 @@ std::optional<ExpectedData> SerialOrders::expected_of(const Outcome& serial,
                                                       const std::set<std::string>& refused) {
   const std::optional<Outcome> repeat = repeat_of(serial);
   if (!repeat) return std::nullopt;
-  ExpectedData expected(data_of(serial, refused), data_of(*repeat, refused),
-                        order_in(repeat->scenario).skipped_ids);
+  ExpectedData expected(
+      data_of(serial, refused), data_of(*repeat, refused),
+      {order_in(repeat->scenario).skipped_ids, period_of(serial), period_of(*repeat)});
   not_compared_.insert(expected.not_compared().begin(), expected.not_compared().end());
   return expected;
 }
@@ -144,11 +146,16 @@ Comparison SerialOrders::compare_with(const Outcome& interleaved,
                  .obstacle = "the same serial order has different results"};
       continue;
     }
-    std::vector<DataDifference> found =
-        expected->differences(data_of(interleaved, orders[i].refused));
-    if (found.empty()) return {};
-    if (nearest.differences.empty() || found.size() < nearest.differences.size())
-      nearest.differences = std::move(found);
+    std::optional<std::vector<DataDifference>> found =
+        expected->differences(data_of(interleaved, orders[i].refused), period_of(interleaved));
+    if (!found) {
+      nearest = {.status = Status::unknown,
+                 .obstacle = "too many rows differ only in their generated values"};
+      continue;
+    }
+    if (found->empty()) return {.blind = expected->blind()};
+    if (nearest.differences.empty() || found->size() < nearest.differences.size())
+      nearest.differences = std::move(*found);
   }
   return nearest;
 }
@@ -173,7 +180,8 @@ bool SerialOrders::is_refusal(const Outcome& interleaved, std::size_t unit, cons
     const auto is_usual = [&](const DataItem& item) {
       const auto label = item.fields.find(request_field);
       return item.object != responses_object || label == item.fields.end() ||
-             label->second != request_label(run.unit) || expected->has_item_like(item);
+             label->second != request_label(run.unit) ||
+             expected->has_item_like(item, period_of(interleaved));
     };
     if (!expected || std::ranges::all_of(data_of(interleaved), is_usual)) return false;
     writes_in_serial_order |= !run_of(run.unit, serial)->changed.empty();
@@ -252,6 +260,16 @@ std::vector<SerialOrders::Allowed> SerialOrders::orders_of_whole_requests(
 }
 
 Comparison SerialOrders::compare(const Outcome& interleaved, const Order& race) {
+  Comparison found = compare_data(interleaved, race);
+  if (found.status != Status::holds) return found;
+  found.blind.insert(filter_.ignored().begin(), filter_.ignored().end());
+  std::erase_if(found.blind, [this](const std::string& name) { return filter_.accepts(name); });
+  found.differences = cycles_on(found.blind, interleaved);
+  if (!found.differences.empty()) found.status = Status::violated;
+  return found;
+}
+
+Comparison SerialOrders::compare_data(const Outcome& interleaved, const Order& race) {
   if (!has_data(interleaved))
     return {.status = Status::unknown, .obstacle = obstacle_of(interleaved)};
   std::vector<Allowed> orders;
@@ -266,11 +284,12 @@ Comparison SerialOrders::compare(const Outcome& interleaved, const Order& race) 
     found.has_error |= !run.unit.is_job() && is_error_status(run.status) &&
                        std::ranges::none_of(orders, fails_too);
   }
-  if (does_delay_matter_ &&
-      compare_with(interleaved, orders_with_delay(interleaved)).status == Status::holds)
-    return {};
-  if (compare_with(interleaved, orders_of_whole_requests(interleaved)).status == Status::holds)
-    return {};
+  if (does_delay_matter_) {
+    Comparison delayed = compare_with(interleaved, orders_with_delay(interleaved));
+    if (delayed.status == Status::holds) return delayed;
+  }
+  Comparison whole = compare_with(interleaved, orders_of_whole_requests(interleaved));
+  if (whole.status == Status::holds) return whole;
   // The request has failed after its work was done, so the stored data is that of a serial order.
   if (found.has_error && std::ranges::all_of(found.differences, [](const DataDifference& one) {
         return one.object == responses_object;
@@ -283,7 +302,7 @@ Comparison SerialOrders::compare(const Outcome& interleaved, const Order& race) 
   if (without.status != Status::holds || !found.has_error) return without;
   std::erase_if(found.differences,
                 [](const DataDifference& one) { return one.object != responses_object; });
-  return found.differences.empty() ? Comparison() : found;
+  return found.differences.empty() ? without : found;
 }
 
 /// A counter gives IDs if advancing it changes the names of other keys, and nothing else.
@@ -301,7 +320,7 @@ void SerialOrders::find_id_counters(const Outcome& serial) {
     order.skipped_ids = skipped_ids;
     order.counters = {fmt::format("{}/{}", database, key)};
     const Outcome moved = repeats_->run_one(with_order(serial.scenario, order));
-    const ExpectedData expected(data_of(serial), data_of(moved), skipped_ids);
+    const ExpectedData expected(data_of(serial), data_of(moved), {skipped_ids});
     const auto names_key = [](const std::string& name) {
       return name.ends_with(std::string(".") + key_field);
     };
@@ -314,13 +333,27 @@ void SerialOrders::find_id_counters(const Outcome& serial) {
   }
 }
 
-void SerialOrders::ignore_what_differs(const Outcome& serial, const Outcome& other) {
+/// Empty if the other run has the result of the serial one.
+std::vector<DataDifference> SerialOrders::differences_of_repeat(const Outcome& serial,
+                                                                const Outcome& other) {
   const std::optional<ExpectedData> expected = expected_of(serial);
-  if (!expected || !took_same_course(serial, other) ||
-      expected->differences(data_of(other)).empty())
-    return;
+  if (!expected || !has_data(other)) return {};
+  return expected->differences(data_of(other), period_of(other))
+      .value_or(std::vector<DataDifference>());
+}
+
+void SerialOrders::ignore_what_differs(const Outcome& serial, const Outcome& other) {
+  const std::vector<DataDifference> found = differences_of_repeat(serial, other);
+  const std::optional<ExpectedData> expected = expected_of(serial);
+  if (found.empty() || !expected || !took_same_course(serial, other)) return;
   std::set<std::string> names = ExpectedData(data_of(serial), data_of(other)).varying();
-  std::erase_if(names, [&](const std::string& name) { return expected->varying().contains(name); });
+  // A time that was rounded, for example, has moved with the clock only by chance.
+  std::erase_if(names, [&](const std::string& name) {
+    return expected->varying().contains(name) &&
+           std::ranges::none_of(found, [&](const DataDifference& one) {
+             return DataFilter(one.names).accepts(name);
+           });
+  });
   filter_.ignore(names);
   not_compared_.merge(names);
 }
@@ -339,9 +372,7 @@ Comparison SerialOrders::examine(const Outcome& interleaved) {
   if (!differs()) return found;
   const Outcome delayed = runs_->run_one(with_equal_delay(interleaved));
   ignore_what_differs(serial, delayed);
-  const std::optional<ExpectedData> expected = expected_of(serial);
-  does_delay_matter_ =
-      has_data(delayed) && expected && !expected->differences(data_of(delayed)).empty();
+  does_delay_matter_ = !differences_of_repeat(serial, delayed).empty();
   for (int number = 2; number <= last_repeat && differs(); ++number)
     ignore_what_differs(serial, repeats_->run_one(with_other_timing(serial.scenario, number)));
   differs();

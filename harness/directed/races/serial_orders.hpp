@@ -20,6 +20,7 @@ struct Comparison {
   std::vector<DataDifference> differences{};  // from the nearest serial order
   bool has_error = false;                     // A request has failed in a way that none expects.
   std::string obstacle{};                     // if the status is unknown
+  std::set<std::string> blind{};              // if it holds, apart from these values
 };
 
 class SerialOrders {
@@ -31,7 +32,8 @@ class SerialOrders {
   /// The same knowledge of what varies, and the same repeats, for runs that are made elsewhere.
   SerialOrders for_runs(Experiments& runs) const;
 
-  /// `race` has the same units as the interleaving, perhaps on other replicas.
+  /// `race` has the same units as the interleaving, perhaps on other replicas. A cycle of reads and
+  /// writes on a value that cannot be compared is a difference too.
   Comparison compare(const Outcome& interleaved, const Order& race);
   /// Makes the further runs that a difference is worth, and allows what they show to be harmless:
   /// IDs from a counter, the effects of the delay alone, and random choices among few values.
@@ -52,12 +54,14 @@ class SerialOrders {
   std::optional<Outcome> repeat_of(const Outcome& serial);
   std::optional<ExpectedData> expected_of(const Outcome& serial,
                                           const std::set<std::string>& refused);
+  Comparison compare_data(const Outcome& interleaved, const Order& race);
   Comparison compare_with(const Outcome& interleaved, const std::vector<Allowed>& orders);
   bool is_refusal(const Outcome& interleaved, std::size_t unit, const Order& race);
   std::vector<Allowed> orders_with_refusals(const Outcome& interleaved, const Order& race);
   std::vector<Allowed> orders_of_whole_requests(const Outcome& interleaved);
   std::vector<Allowed> orders_with_delay(const Outcome& interleaved) const;
   void find_id_counters(const Outcome& serial);
+  std::vector<DataDifference> differences_of_repeat(const Outcome& serial, const Outcome& other);
   void ignore_what_differs(const Outcome& serial, const Outcome& other);
 
   DataFilter filter_;

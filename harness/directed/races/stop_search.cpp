@@ -87,6 +87,7 @@ void StopSearch::run_stops(const Outcome& serial, std::vector<Outcome>& outcomes
       std::ranges::move(rivals_in(outcome, stopped), std::back_inserter(rivals));
       has_seen_reaction_ = has_seen_reaction_ || is_reaction(outcome);
       const UnitLog& log = unit_log_of(outcome);
+      has_missed_stop_ |= !log.stop && !stop.is_inside && order.has_stop();
       const UnitRun& rival = log.units[order.stopped + 1];
       if (!stop.is_inside && !rival.was_refused && rival.to <= log.resumed)
         role.passed.push_back(stop);

@@ -23,6 +23,8 @@ class StopSearch {
   /// Only if the units react to each other, for example by refusing: then they have a guard, which
   /// a rival may pass if it stops too. A rival is also stopped between two requests of a command.
   std::vector<Outcome> run_double_stops();
+  /// Whether a unit has left out a statement that conflicts with its rivals in its serial order.
+  bool has_missed_stop() const { return has_missed_stop_; }
 
  private:
   /// The unit that comes first in one serial order, with the stops that the rivals pass.
@@ -46,6 +48,7 @@ class StopSearch {
   std::vector<Outcome> serial_runs_;
   std::vector<Role> roles_;
   bool has_seen_reaction_ = false;
+  bool has_missed_stop_ = false;
 };
 
 }  // namespace lockstep::directed

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/point.hpp"
 #include "core/without_ids.hpp"
 
 namespace lockstep::directed {
@@ -50,13 +51,18 @@ void add_statement(const Event& event, const std::set<std::string>& written, Uni
 
 }  // namespace
 
+bool Background::has(const Event& event) const {
+  return (!event.unit || event.attribution == Attribution::only_request) &&
+         statements.contains({group_of_node(event.client), event.shape});
+}
+
 Background background_of(const Outcome& idle) {
   Background background;
   if (!has_data(idle)) return background;
   const EventLog& log = *idle.record.events;
   for (const Event& event : log.events) {
     if (event.sent < log.units->began || !log.is_from_application(event)) continue;
-    background.statements.insert(event.shape);
+    background.statements.emplace(group_of_node(event.client), event.shape);
     for (const DataAccess& access : event.accesses) {
       if (takes_effect(access)) background.objects.insert(without_ids(access.object));
     }
@@ -70,7 +76,7 @@ std::set<std::string> written_objects(const Outcome& outcome, const Background& 
     for (const std::size_t index : run.events) {
       const Event& event = outcome.record.events->events[index];
       for (const DataAccess& access : event.accesses) {
-        if (access.writes() && (run.unit.is_job() || !background.statements.contains(event.shape)))
+        if (access.writes() && (run.unit.is_job() || !background.has(event)))
           objects.insert(stable_name(event, access));
       }
     }
@@ -123,8 +129,7 @@ std::vector<UnitSummary> summaries_of(const Outcome& serial, const std::set<std:
     UnitSummary& summary = summaries.emplace_back();
     for (const std::size_t index : run.events) {
       const Event& event = serial.record.events->events[index];
-      if (run.unit.is_job() || !background.statements.contains(event.shape))
-        add_statement(event, written, summary);
+      if (run.unit.is_job() || !background.has(event)) add_statement(event, written, summary);
     }
     summary.kind = summary.status = run.status;
     for (const auto& [object, statement] : summary.statements)

@@ -12,8 +12,12 @@ namespace lockstep::directed {
 
 /// What the programs do without any request.
 struct Background {
-  std::set<std::string> statements{};  // their shapes
-  std::set<std::string> objects{};     // that they change, without IDs
+  /// Their shapes, each after the group of programs that sends it.
+  std::set<std::pair<std::string, std::string>> statements{};
+  std::set<std::string> objects{};  // that they change, without IDs
+
+  /// A request may send the same statement as a timer does.
+  bool has(const Event& event) const;
 };
 
 /// `idle` is the run of an order without units.

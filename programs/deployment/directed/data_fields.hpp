@@ -8,7 +8,7 @@
 namespace lockstep::deployment {
 
 /// Each part of a JSON value is a field of its own, so that one timestamp does not hide the other
-/// parts. Numbers keep all their digits.
+/// parts. Numbers keep all their digits, and an empty object or array is a value.
 void add_data_field(DataItem& item, const std::string& name, const std::string& text);
 
 /// Replaces the dates with a time, and the numbers of seconds or their fractions since 1970, that

@@ -246,9 +246,10 @@ TEST(Status, FollowsFromTheWorstFindingAndTheStrongestGap) {
   EXPECT_THAT(statuses_with({late, basic}), ElementsAre(bug, unknown, unknown));
 }
 
-std::vector<GapKind> reasons_against_pass(const directed::RaceResult& result) {
+std::vector<GapKind> reasons_against_pass(const directed::RaceResult& result,
+                                          const ComparisonScope& scope = {}) {
   std::vector<GapKind> kinds;
-  for (const Gap& gap : comparison_gaps(result, {})) {
+  for (const Gap& gap : comparison_gaps(result, scope)) {
     if (gap.forbids_pass()) kinds.push_back(gap.kind);
   }
   return kinds;
@@ -263,9 +264,19 @@ TEST(ComparisonGaps, APassNeedsAFinishedComparisonOfEveryWrittenStore) {
   EXPECT_THAT(reasons_against_pass({.obstacle = "x"}), ElementsAre(GapKind::uncompared_requests));
 }
 
-TEST(ComparisonGaps, ADifferenceIsAResultEvenIfTheTimeHasEnded) {
-  EXPECT_THAT(reasons_against_pass({.was_cut_short = true, .findings = {directed::RaceFinding()}}),
-              ElementsAre());
+TEST(ComparisonGaps, ASearchWithoutAPlanForbidsAPassWithInvariantsToo) {
+  const ComparisonScope with_invariants{.compares_data = false};
+  EXPECT_THAT(reasons_against_pass({.obstacle = "x"}, with_invariants),
+              ElementsAre(GapKind::uncompared_requests));
+  EXPECT_THAT(reasons_against_pass({.was_cut_short = true}, with_invariants),
+              ElementsAre(GapKind::out_of_time));
+  EXPECT_THAT(reasons_against_pass({.unread_stores = {"bank.db"}}, with_invariants), ElementsAre());
+}
+
+TEST(ComparisonGaps, RequestsThatChangeNothingCannotPassWithoutAnotherCheck) {
+  EXPECT_THAT(reasons_against_pass({.has_compared_data = false}, {.is_only_check = true}),
+              ElementsAre(GapKind::uncompared_requests));
+  EXPECT_THAT(reasons_against_pass({.has_compared_data = false}), ElementsAre());
 }
 
 TEST(ComparisonGaps, TheComparisonIsNeededOnlyIfTheRunLacksNothingButACheck) {

@@ -3,15 +3,21 @@
 
 #include <gmock/gmock.h>
 
+#include <array>
+
+#include "programs/deployment/directed/data_fields.hpp"
+
 namespace lockstep::directed {
 namespace {
 
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-std::vector<std::string> objects_differing_from(const ExpectedData& expected, const Data& actual) {
+std::vector<std::string> objects_differing_from(const ExpectedData& expected, const Data& actual,
+                                                const std::optional<RunPeriod>& period = {}) {
   std::vector<std::string> objects;
-  for (const DataDifference& one : expected.differences(actual)) objects.push_back(one.object);
+  const std::vector<DataDifference> found = expected.differences(actual, period).value();
+  for (const DataDifference& one : found) objects.push_back(one.object);
   return objects;
 }
 
@@ -35,7 +41,7 @@ TEST(ExpectedData, AGeneratedIdMustLeadToTheSameRow) {
                 {"orders", {{"id", b}, {"user", "b"}}},
                 {"payments", {{"link", "/orders/" + paid + "/"}}}};
   };
-  const ExpectedData expected(orders("1", "2", "1"), orders("1010", "1011", "1010"), 1009);
+  const ExpectedData expected(orders("1", "2", "1"), orders("1010", "1011", "1010"), {1009});
   EXPECT_THAT(objects_differing_from(expected, orders("2", "1", "2")), IsEmpty());
   EXPECT_THAT(objects_differing_from(expected, orders("1", "2", "2")), ElementsAre("payments"));
 }
@@ -68,9 +74,95 @@ TEST(ExpectedData, KeysWithRandomNamesAreCounted) {
 
 TEST(ExpectedData, ANumberThatVariesIsNamedAsUnexplained) {
   const ExpectedData expected({{"accounts", {{"balance", "20"}}}},
-                              {{"accounts", {{"balance", "40"}}}}, 1009);
+                              {{"accounts", {{"balance", "40"}}}}, {1009});
   EXPECT_THAT(expected.unexplained(), ElementsAre("accounts.balance"));
-  EXPECT_FALSE(expected.compares_stored_data());
+  EXPECT_THAT(expected.blind(), ElementsAre("accounts.balance"));
+}
+
+TEST(ExpectedData, ANumberThatFollowsASequenceMustNotRepeatAConstant) {
+  const auto invoices = [](const char* first, const char* second, const char* number) {
+    return Data{{"invoices", {{"id", first}, {"number", "1"}, {"customer", "a"}}},
+                {"invoices", {{"id", second}, {"number", number}, {"customer", "b"}}}};
+  };
+  const ExpectedData expected(invoices("1", "2", "2"), invoices("1010", "1011", "1011"), {1009});
+  EXPECT_THAT(objects_differing_from(expected, invoices("1", "2", "2")), IsEmpty());
+  EXPECT_THAT(objects_differing_from(expected, invoices("2", "1", "1")), ElementsAre("invoices"));
+}
+
+/// A run of 50 ms that begins this many seconds after 2023-11-14 22:13:20 UTC.
+RunPeriod period_after(int seconds) {
+  const std::chrono::microseconds start = 1'700'000'000s;
+  return {start, start + seconds * 1s, start + seconds * 1s + 50ms};
+}
+
+TEST(ExpectedData, ATimeMustKeepItsDistanceFromItsRunInEveryFormat) {
+  // Each has the time 30 days after the runs at 10, 13 and 20 s, and then one that is a minute off.
+  for (const std::array<const char*, 4>& times :
+       {std::array{"2023-12-14T22:13:30.02Z", "2023-12-14T22:13:33.02Z", "2023-12-14T22:13:40.04Z",
+                   "2023-12-14T22:14:40.04Z"},
+        std::array{"1702592010", "1702592013", "1702592020", "1702592080"},
+        std::array{"1702592010020", "1702592013020", "1702592020040", "1702592080040"},
+        std::array{"Thu, 14 Dec 2023 22:13:30 GMT", "Thu, 14 Dec 2023 22:13:33 GMT",
+                   "Thu, 14 Dec 2023 22:13:40 GMT", "Thu, 14 Dec 2023 22:14:40 GMT"}}) {
+    const auto plan = [&](std::size_t i) { return Data{{"plans", {{"until", times.at(i)}}}}; };
+    const ExpectedData expected(plan(0), plan(1), {0, period_after(10), period_after(13)});
+    EXPECT_THAT(objects_differing_from(expected, plan(2), period_after(20)), IsEmpty()) << times[0];
+    EXPECT_THAT(objects_differing_from(expected, plan(3), period_after(20)), ElementsAre("plans"));
+    EXPECT_THAT(expected.blind(), IsEmpty());
+  }
+}
+
+TEST(ExpectedData, ATimeJustAfterAShortRunIsTheCurrentTimeOfALongerOne) {
+  const auto lease = [](std::string_view until) {
+    return Data{{"leases", {{"until", std::string(until)}}}};
+  };
+  const ExpectedData expected(lease(current_time), lease(current_time),
+                              {0, period_after(10), period_after(13)});
+  EXPECT_THAT(objects_differing_from(expected, lease("1700000020070"), period_after(20)),
+              IsEmpty());
+  EXPECT_THAT(objects_differing_from(expected, lease("1700000020900"), period_after(20)),
+              ElementsAre("leases"));
+}
+
+TEST(ExpectedData, AnOpaqueValueIsBlindUnlessItIsAUuidOrIsHandedOut) {
+  const auto row = [](const std::string& state, const std::string& token, char digit) {
+    const std::string uuid = std::string(8, digit) + "-aaaa-4aaa-8aaa-" + std::string(12, digit);
+    return Data{{"carts", {{"state", state}, {"token", token}, {"version", uuid}}},
+                {std::string(responses_object), {{"body", token}}}};
+  };
+  EXPECT_THAT(
+      ExpectedData(row("gAAAAxY1", "Xk3-9_fa", 'b'), row("gAAAAq7Z", "pQ81zzAb", 'c')).blind(),
+      ElementsAre("carts.state"));
+}
+
+TEST(ExpectedData, AComparisonThatGivesUpIsUndecided) {
+  const auto rows = [](std::size_t first, bool has_duplicate) {
+    Data data;
+    for (std::size_t i = 0; i < 40; ++i)
+      data.push_back(
+          {"seats", {{"id", std::to_string(first + (has_duplicate && i == 39 ? 0 : i))}}});
+    return data;
+  };
+  const ExpectedData expected(rows(1, false), rows(1010, false), {1009});
+  EXPECT_THAT(objects_differing_from(expected, rows(7, false)), IsEmpty());
+  EXPECT_FALSE(expected.differences(rows(7, true)));
+}
+
+TEST(DataDifferences, NameOnlyTheColumnsThatTheyShow) {
+  const auto item = [](const char* views) {
+    return Data{{"items", {{"id", "1"}, {"stock", "9"}, {"views", views}}}};
+  };
+  EXPECT_THAT(differences_between(item("2"), item("1")).at(0).names, ElementsAre("items.views"));
+  EXPECT_THAT(differences_between({}, item("1")).at(0).names, ElementsAre("items"));
+}
+
+TEST(DataFields, AnEmptyObjectOrArrayIsAValue) {
+  DataItem item;
+  deployment::add_data_field(item, "team",
+                             R"({"ann": {}, "bob": {"roles": []}, "all": [[1], []]})");
+  EXPECT_THAT(item.fields,
+              ElementsAre(testing::Pair("team.all", "1 []"), testing::Pair("team.ann", "{}"),
+                          testing::Pair("team.bob.roles", "[]")));
 }
 
 TEST(DataFilter, AnUpdateOfOnlyATimeIsNoChangeUnlessItWasNull) {

@@ -14,6 +14,8 @@ namespace {
 constexpr Duration time_of_statement = 1ms;
 constexpr Duration time_between_requests = 250ms;
 
+constexpr Duration start_of_clock = 1'700'000'000s;
+
 struct Crash {};
 
 Order usual_load(const FakeApplication& app) {
@@ -34,6 +36,7 @@ class FakeRun {
           std::map<std::string, FakeData>& memory)
       : app_(app), memory_(memory), order_(std::move(order)), transactions_(order_.units.size()) {
     outcome_.scenario = scenario;
+    data_ = app.prepared;
     units_->is_read = {{"cache", true}, {"db", true}, {"queue", false}};
     units_->requests = order_.units;
     for (const OrderedUnit& unit : order_.units) units_->units.push_back({unit, unit.node});
@@ -54,9 +57,12 @@ class FakeRun {
       serve(unit);
     }
     for (const auto& [state, count] : {std::pair(&before, -1), std::pair(&data_, 1)}) {
-      for (const auto& [key, value] : *state)
-        units_->data.push_back({key, {{"value", std::to_string(value)}}, count});
+      for (const auto& [key, value] : *state) {
+        if (!app_.unwatched_keys.contains(key))
+          units_->data.push_back({key, {{"value", std::to_string(value)}}, count});
+      }
     }
+    units_->read_at = now_;
     units_->is_complete = true;
     units_->data_error.clear();
     check_invariant();
@@ -70,6 +76,9 @@ class FakeRun {
                              .has_overlapped = true,
                              .group = "app",
                              .senders = app_.senders});
+      if (app_.recorded.empty()) continue;
+      log_->loads.back().name = app_.recorded.at(load - 1);
+      log_->loads.back().kind = LoadEvidence::Kind::recorded;
     }
     log_->units = units_;
     record.events = log_;
@@ -172,6 +181,7 @@ class FakeRun {
     if (!event.server.empty())
       event.connection = connection_to(event.server, run.node, event.protocol);
     event.sent = event.sent_fully = now_;
+    event.clock = WallTime(start_of_clock + now_.time_since_epoch());
     event.replied = event.answered = now_ += time_of_statement;
     event.result.status = EventResult::Status::ok;
     event.transaction = transactions_[unit].value_or(event.index);
@@ -215,6 +225,10 @@ std::uint64_t FakeRequest::seed() const {
 
 Duration FakeRequest::now() const {
   return run_.now_.time_since_epoch();
+}
+
+std::int64_t FakeRequest::clock() const {
+  return (start_of_clock + now()) / 1ms;
 }
 
 std::size_t FakeRequest::load() const {

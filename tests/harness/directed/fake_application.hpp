@@ -28,6 +28,8 @@ class FakeRequest {
   std::int64_t number() const;
   std::uint64_t seed() const;
   Duration now() const;
+  /// The milliseconds since 1970.
+  std::int64_t clock() const;
   std::size_t load() const;
   /// That of the replica, which a batch does not undo.
   FakeData& memory();
@@ -74,6 +76,9 @@ class FakeApplication final : public directed::Experiments {
   std::size_t senders = 2;    // of each load
   bool has_threads = false;   // A replica serves a rival while another request is stopped.
   bool has_batches = false;   // in which the handler keeps its memory
+  FakeData prepared{};
+  std::set<std::string> unwatched_keys{};  // whose changes are missing in the data of a run
+  std::vector<std::string> recorded{};     // If it has the names of the loads, those are recorded.
 
   std::vector<Scenario> runs{};  // the fresh ones
   std::size_t experiments_in_batches = 0;

@@ -39,13 +39,24 @@ std::vector<std::string> entries_of(const RaceResult& result) {
   return entries;
 }
 
+/// The kinds of gap of the overlaps that were not tested.
+std::vector<GapKind> obstacles_in(const RaceResult& result) {
+  std::vector<GapKind> kinds;
+  for (const auto& [key, entry] : result.ledger.entries()) {
+    if (entry.status() == LedgerStatus::not_tested)
+      kinds.push_back(entry.obstacle ? entry.obstacle->kind : GapKind::open_entry);
+  }
+  return kinds;
+}
+
 MATCHER(finds_no_difference, "") {
   *result_listener << testing::PrintToString(entries_of(arg)) << arg.obstacle;
-  return arg.findings.empty() && arg.obstacle.empty() && arg.tested_races > 0 && !arg.was_cut_short;
+  return arg.findings.empty() && arg.obstacle.empty() && arg.tested_races > 0 &&
+         obstacles_in(arg).empty() && !arg.was_cut_short;
 }
 
 MATCHER(has_no_result, "") {
-  return arg.findings.empty() && !arg.obstacle.empty();
+  return arg.findings.empty() && (!obstacles_in(arg).empty() || !arg.has_compared_data);
 }
 
 int loses_updates(FakeRequest& request) {
@@ -122,10 +133,10 @@ TEST(RaceSearch, AConflictThatItHidesIsADifference) {
 TEST(RaceSearch, OnlyTheDataThatVariesBetweenSerialRunsIsIgnored) {
   const RaceResult result = compare([](FakeRequest& request) {
     request.add_one("sum");
-    request.set("updated", request.now().count());
+    request.set("color", static_cast<std::int64_t>(request.seed() % 100));
     return 200;
   });
-  EXPECT_THAT(result.not_compared, ElementsAre("updated.value"));
+  EXPECT_THAT(result.not_compared, ElementsAre("color.value"));
   EXPECT_THAT(differing_objects(result), ElementsAre("sum"));
 }
 
@@ -189,11 +200,6 @@ TEST(RaceSearch, AComparisonThatCouldNotFailHasNoResult) {
   EXPECT_THAT(compare([](FakeRequest& request) {
                 request.get("a");
                 request.get("b");
-                return 200;
-              }),
-              has_no_result());
-  EXPECT_THAT(compare([](FakeRequest& request) {
-                request.set("sum", request.get("sum") + request.now().count());
                 return 200;
               }),
               has_no_result());
@@ -359,6 +365,9 @@ TEST(RaceSearch, ACancelledSearchKeepsItsFindings) {
   EXPECT_TRUE(result.was_cut_short);
   EXPECT_THAT(entries_of(result), ElementsAre("kkk in POST /3 with itself"));
   EXPECT_LT(result.tested_races, result.planned_races);
+  EXPECT_THAT(obstacles_in(result),
+              testing::AllOf(testing::Each(GapKind::out_of_time),
+                             testing::SizeIs(result.planned_races - result.tested_races)));
 }
 
 TEST(RaceSearch, ACancelledComparisonSaysSo) {
@@ -388,6 +397,173 @@ TEST(RaceSearch, ASavedRaceFailsAfterItsStatementsAreRewrittenAndPassesAfterAFix
               }),
               ElementsAre(Status::violated));
   EXPECT_THAT(saved_result(counts_atomically), ElementsAre(Status::holds));
+}
+
+TEST(RaceLedger, ALoadThatNothingCanOverlapIsNotTestedUnlessTheUserExcusesIt) {
+  FakeApplication app(has_many_endpoints);
+  app.loads = 2;
+  app.senders = 1;
+  EXPECT_THAT(obstacles_in(compare(app)),
+              ElementsAre(GapKind::no_competition, GapKind::no_competition));
+  const RaceResult excused = compare(app, {.accepted = {"* in POST /1 with itself"}});
+  EXPECT_THAT(obstacles_in(excused), ElementsAre(GapKind::no_competition));
+  EXPECT_THAT(excused.used_entries, ElementsAre("* in POST /1 with itself"));
+}
+
+TEST(RaceLedger, AWriteThatTheComparisonCannotSeeLeavesItsRaceUntested) {
+  FakeApplication app(counts_atomically);
+  app.has_batches = true;
+  app.unwatched_keys = {"sum"};
+  EXPECT_THAT(obstacles_in(compare(app)), ElementsAre(GapKind::unseen_write));
+  EXPECT_THAT(compare(app, {.accepted = {"sum"}}), finds_no_difference());
+}
+
+TEST(RaceLedger, ABranchThatCannotBeReachedAgainIsNotTested) {
+  FakeApplication app([](FakeRequest&) { return 200; });
+  bool has_taken_branch = false;
+  app.handler = [&](FakeRequest& request) {
+    const bool is_recording = app.runs.size() > 1;
+    if (request.increment("visits") == 7 && is_recording && !std::exchange(has_taken_branch, true))
+      request.add_one("prizes");
+    return 200;
+  };
+  EXPECT_THAT(obstacles_in(compare(app)), ElementsAre(GapKind::uncompared_requests));
+}
+
+TEST(RaceLedger, AnInvariantThatNeedsTheWholeLoadCannotClearDamagedData) {
+  FakeApplication app(loses_updates);
+  app.checked_data = {"sum"};
+  app.invariant = [](tests::FakeData data, std::int64_t) { return data["sum"] == 16; };
+  EXPECT_THAT(compare(app, {.compares_data = false}), has_no_result());
+  app.handler = counts_atomically;
+  EXPECT_THAT(compare(app, {.compares_data = false}), finds_no_difference());
+}
+
+TEST(RaceLedger, ASavedRaceIsComparedEvenIfOnlyInvariantsCount) {
+  const RaceResult found = compare(loses_updates);
+  ASSERT_EQ(found.findings.size(), 1U);
+  FakeApplication app(loses_updates);
+  EXPECT_THAT(
+      compare(app, {.saved = {{found.findings[0].run.scenario}}, .compares_data = false}).saved,
+      ElementsAre(Status::violated));
+}
+
+TEST(RacePlan, ARareBranchMeetsTheOtherEndpoints) {
+  FakeApplication app([](FakeRequest& request) {
+    if (request.load() == 2) {
+      request.increment("credit");
+    } else if (request.increment("orders") == 12) {
+      request.add_one("credit");
+    }
+    return 200;
+  });
+  app.loads = 2;
+  app.requests = 40;
+  EXPECT_THAT(entries_of(compare(app)), testing::Contains("credit in POST /1 with POST /2"));
+}
+
+TEST(RacePlan, ARecordedPageWithOneReadSeesAHalfDoneWrite) {
+  FakeApplication app([](FakeRequest& request) {
+    if (request.load() == 1) return request.get("state") == 1 ? 500 : 200;
+    for (const int state : {1, 2}) request.set("state", state);
+    return 200;
+  });
+  app.recorded = {"GET /state", "POST /move"};
+  app.loads = 2;
+  EXPECT_THAT(entries_of(compare(app)),
+              ElementsAre("responses.status in GET /state with POST /move"));
+}
+
+TEST(RacePlan, WritesThatEveryPageMakesAreRacedToo) {
+  FakeApplication app([](FakeRequest& request) {
+    request.set("session", request.get("session") + (request.load() == 5 ? 1 : 0));
+    return 200;
+  });
+  app.recorded = {"GET /a", "GET /b", "GET /c", "GET /d", "POST /spend"};
+  app.loads = 5;
+  app.prepared = {{"session", 0}};
+  const RaceResult result = compare(app);
+  EXPECT_THAT(entries_of(result), testing::IsSupersetOf({"session in POST /spend with itself",
+                                                         "session in GET /a with POST /spend"}));
+  EXPECT_FALSE(result.ledger.entries().contains({LedgerKey::Kind::overlap, "GET /a with GET /b"}));
+}
+
+TEST(BlindValues, ATimeIsComparedToWithinTheLengthOfTheExperiment) {
+  for (const std::int64_t extension : {std::int64_t{200}, std::int64_t{30} * 86'400'000}) {
+    EXPECT_THAT(differing_objects(compare([=](FakeRequest& request) {
+                  const std::int64_t until = request.get("until");
+                  request.set("until", std::max(until, request.clock()) + extension);
+                  return 200;
+                })),
+                ElementsAre("until"));
+  }
+}
+
+TEST(BlindValues, ATimeThatIsReadAndThenSetFromTheClockPasses) {
+  EXPECT_THAT(compare([](FakeRequest& request) {
+                request.get("updated");
+                request.get("expires");
+                request.set("updated", request.clock());
+                request.set("expires", request.clock() + 3'600'000);
+                return 200;
+              }),
+              finds_no_difference());
+}
+
+std::int64_t random_amount(const FakeRequest& request) {
+  return (request.now().count() / 1000 * 7919) % 997;
+}
+
+TEST(BlindValues, ACycleOnAValueThatCannotBeComparedIsAFinding) {
+  const tests::FakeHandler adds_random_amounts = [](FakeRequest& request) {
+    const std::int64_t old = request.get("sum");
+    request.set("sum", old + random_amount(request));
+    return 200;
+  };
+  EXPECT_THAT(entries_of(compare(adds_random_amounts)), ElementsAre("sum in POST /1 with itself"));
+  EXPECT_THAT(compare(adds_random_amounts, {"sum"}), finds_no_difference());
+}
+
+TEST(BlindValues, ACycleThroughTwoSuchValuesIsAFinding) {
+  FakeApplication app([](FakeRequest& request) {
+    const bool is_first = request.load() == 1;
+    const std::int64_t other = request.get(is_first ? "b" : "a");
+    request.set(is_first ? "a" : "b", other + random_amount(request));
+    return 200;
+  });
+  app.loads = 2;
+  app.has_batches = true;
+  EXPECT_THAT(entries_of(compare(app)), ElementsAre("a, b in POST /1 with POST /2"));
+}
+
+TEST(BlindValues, ARetryAfterAConflictIsNoCycle) {
+  EXPECT_THAT(compare([](FakeRequest& request) {
+                for (;;) {
+                  const std::int64_t old = request.get("sum");
+                  if (request.replace("sum", old, old + random_amount(request))) return 200;
+                }
+              }),
+              finds_no_difference());
+}
+
+TEST(AcceptedRaces, EachDamagedValueOfARaceHasAFindingThatShowsIt) {
+  FakeApplication app([](FakeRequest& request) {
+    request.add_one("views");
+    request.add_one("stock");
+    return 200;
+  });
+  EXPECT_THAT(entries_of(compare(app)),
+              ElementsAre("views in POST /1 with itself", "stock in POST /1 with itself"));
+  EXPECT_THAT(entries_of(compare(app, {.accepted = {"views in POST /1 with itself"}})),
+              ElementsAre("stock in POST /1 with itself"));
+}
+
+TEST(AcceptedRaces, OnlyAnEntryThatHidesADifferenceIsInUse) {
+  const RaceResult result = compare(loses_updates, {"sum", "sun", "sum in POST /2 with itself"});
+  EXPECT_THAT(result.used_entries, ElementsAre("sum"));
+  EXPECT_EQ(result.ledger.entries().at({LedgerKey::Kind::overlap, "POST /1 with itself"}).status(),
+            LedgerStatus::excused);
+  EXPECT_THAT(compare(counts_atomically, {"sum"}).used_entries, IsEmpty());
 }
 
 tests::FakeHandler also_writing(Protocol protocol, const std::string& server,
