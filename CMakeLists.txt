@@ -66,6 +66,9 @@ find_library(BSON_LIBRARY bson-1.0 REQUIRED)
 find_path(BSON_INCLUDE_DIR bson/bson.h PATH_SUFFIXES libbson-1.0 REQUIRED)
 find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 find_library(NGHTTP2_LIBRARY nghttp2 REQUIRED)
+find_library(BROTLI_DECODER_LIBRARY brotlidec REQUIRED)
+find_library(BROTLI_ENCODER_LIBRARY brotlienc REQUIRED)
+find_library(ZSTD_LIBRARY zstd REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
@@ -126,7 +129,8 @@ lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_js
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus
   nlohmann_json::nlohmann_json)
-target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES} SQLite::SQLite3)
+target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES} SQLite::SQLite3 ZLIB::ZLIB
+  ${BROTLI_DECODER_LIBRARY} ${BROTLI_ENCODER_LIBRARY} ${ZSTD_LIBRARY})
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
   data/services/*.py)
 

@@ -153,6 +153,8 @@ foreach(part Suite Visit Choice Login)
   lockstep_script_test(RecordedLoads.GiveTheRacesOfAnApplication/${part} cli 900
     cli/assess/recorded_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()
+lockstep_script_test(RecordedLoads.LeakNoValueAndLoseNoRequest cli 600
+  cli/assess/visit_test.py SLOW $<TARGET_FILE:lockstep>)
 foreach(kind Semaphores ReadWriteLocks Leases Uses JumpsOverAHiddenLease LateRivals SeveralLocks
     RequestedRuns)
   lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600

@@ -18,6 +18,7 @@
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
 #include "programs/deployment/text.hpp"
+#include "programs/workers/entered_mask.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -85,8 +86,9 @@ void DeploymentCluster::introduce_services() {
   for (const Place& place : host().clients) nodes().add(place.name, place.node, programs());
   const Settings& settings = host().scenario.lock_settings;
   if (settings.contains(plain_keys_setting)) {
+    const workers::EnteredMask* const mask = deployment().entered_mask.get();
     for (const std::string& key : split_at(settings.text(plain_keys_setting), '\n'))
-      lock_watch().plain_keys.insert(key);
+      lock_watch().plain_keys.insert(mask != nullptr ? mask->unmasked(key) : key);
   }
   if (has_flag(settings, ensure_rivals_setting) && host().record.cluster.groups.empty()) {
     parts_->load.is_cut_off = [this](const sim::Node& node) {

@@ -71,7 +71,7 @@ void WorkerCluster::record_events() {
   programs_.previews_calls = true;
   points_->public_shape = [this](const Event& event) {
     mask_.reveal_names_in(event);
-    return mask_.in_text(event.shape);
+    return mask_.in_shape_of(event);
   };
   programs_.before_sync = [this](Env& env) {
     if (is_plain_client(env)) points_->before_sync(env);

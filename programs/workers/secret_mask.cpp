@@ -5,6 +5,7 @@
 
 #include "core/sorting.hpp"
 #include "formats/protocols/values.hpp"
+#include "programs/workers/entered_mask.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -54,7 +55,9 @@ void hide_shortened(std::string& text, std::string_view secret, std::string_view
 
 }  // namespace
 
-SecretMask::SecretMask(const std::vector<std::pair<std::string, std::string>>& secrets) {
+SecretMask::SecretMask(const std::vector<std::pair<std::string, std::string>>& secrets,
+                       std::shared_ptr<const EnteredMask> entered)
+    : entered_(std::move(entered)) {
   for (const auto& [name, secret] : secrets) {
     if (is_distinctive(secret)) {
       add_distinctive(secret, may_name_a_key(name, secret));
@@ -116,6 +119,17 @@ std::string SecretMask::in_text(std::string text) const {
     if (is_shortened) hide_shortened(text, one.secret, one.mask);
   }
   return text;
+}
+
+std::string SecretMask::in_key(std::string key) const {
+  return in_text(entered_ ? entered_->in_key(key) : std::move(key));
+}
+
+/// The shape of an SQL statement has no values. Any other is a command with its key or path.
+std::string SecretMask::in_shape_of(const Event& event) const {
+  if (!entered_ || is_sql(event.protocol)) return in_text(event.shape);
+  const std::size_t key = event.shape.find(' ') + 1;
+  return in_text(event.shape.substr(0, key) + entered_->in_key(event.shape.substr(key)));
 }
 
 }  // namespace lockstep::workers

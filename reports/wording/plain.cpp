@@ -77,8 +77,10 @@ std::string padded(std::string_view text, std::size_t width) {
 
 namespace {
 
-/// An option and its quoted value count as one word, so that they can be pasted.
+/// An option and its quoted value count as one word, so that they can be pasted. So does a list to
+/// put into lockstep.toml.
 std::size_t end_of_word(std::string_view text) {
+  if (text.starts_with("skip = [\"")) return text.find(' ', text.find("\"]"));
   const std::size_t space = text.find(' ');
   if (!text.starts_with("--") || space == text.npos || !text.substr(space).starts_with(" '")) {
     return space;

@@ -45,6 +45,7 @@ TEST(Packages, DevInstallsTheseLibraries) {
       {"libkainjow-mustache-dev", "libpg-query-dev", "libuchardet-dev", "libutf8proc-dev"});
   expected.insert("libnghttp2-dev");
   expected.insert("libbson-dev");
+  expected.insert({"libbrotli-dev", "libzstd-dev"});
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

@@ -1,7 +1,9 @@
 // HAR files: their entries, the links between them, and the text of the recorded requests.
+#include "programs/deployment/recorded/entered_values.hpp"
 #include "programs/deployment/recorded/har_file.hpp"
 #include "programs/deployment/recorded/hidden_values.hpp"
 #include "programs/deployment/recorded/linking.hpp"
+#include "programs/workers/entered_mask.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {
@@ -19,8 +21,15 @@ void har(std::string_view bytes) {
     for (const deployment::Link& link : request.links)
       ensure(link.source < request.number, "a link leads to an earlier request");
   }
+  const deployment::Variables values = deployment::entered_values_of(requests);
+  const deployment::Deployment whole{
+      .directory = "/",
+      .loads = {{.source = deployment::RecordingSource{"visit.har"}}},
+      .entered_values = values,
+      .entered_mask = std::make_shared<workers::EnteredMask>(values, workers::WordSet())};
+  whole.entered_mask->in_text(std::string(bytes));
   const Result<deployment::RecordedLoads> read =
-      deployment::parse_recorded(deployment::recorded_text({requests}));
+      deployment::parse_recorded(deployment::recorded_text(sealed({requests}, whole)));
   ensure(read && read->requests.size() == requests.size(), "the requests can be read again");
 }
 

@@ -24,6 +24,8 @@ libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test
 libbson-dev          | program | reads the documents of MongoDB's clients
 libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
+libbrotli-dev        | program | recorded HTTP bodies in Brotli
+libzstd-dev          | program | recorded HTTP bodies in Zstandard
 libsqlite3-dev       | program | campaign files, and invariants on SQLite files
 libssl-dev           | program | reads the TLS connections of real programs
 libzydis-dev         | program | decodes the machine code of programs under test

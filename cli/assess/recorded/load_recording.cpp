@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <ranges>
 
+#include "cli/assess/recorded/recording_gaps.hpp"
 #include "cli/assess/recorded/request_choice.hpp"
 #include "core/cancellation.hpp"
 #include "core/program_settings.hpp"
@@ -12,6 +13,7 @@
 #include "harness/run.hpp"
 #include "programs/deployment/config/openapi.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/recorded/entered_values.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
 #include "programs/deployment/text.hpp"
 #include "reports/wording/plain.hpp"
@@ -50,6 +52,7 @@ class RecordingPreparation {
     for (std::size_t i = 0; i < deployment_.loads.size(); ++i) {
       const std::optional<deployment::RecordingSource>& source = deployment_.loads[i].source;
       if (source && source->tests.empty()) note_size(i, source->har, " " + source->summary);
+      if (source) note_unsent_requests(source->unsent, deployment_, i, notes_);
       if (source && !source->tests.empty()) run_tests(i);
     }
     if (all_.empty() || CancellationScope::is_cancelled()) return {};
@@ -66,7 +69,7 @@ class RecordingPreparation {
     RecordedRequests chosen = chosen_requests(all_, deployment_, replay, progress_, notes_);
     if (!replay.obstacle.empty())
       add_gap("the recorded requests could not be replayed",
-              "Fix this problem: " + replay.obstacle + ".");
+              "Fix this problem: " + without_entered_values(replay.obstacle, deployment_) + ".");
     notes_.lines.push_back(fmt::format(
         "{} to {} are raced, after {} that only prepare their data",
         reports::counted(static_cast<std::uint64_t>(std::ranges::count(
@@ -114,8 +117,10 @@ class RecordingPreparation {
     Outcome outcome = run_with(only_loads_setting, std::to_string(load + 1));
     if (!has_started(outcome)) return;
     const LoadEvidence& tests = outcome.record.events->loads.at(load);
-    const RecordedRequests requests =
-        deployment::parse_recorded(tests.recorded).value_or(deployment::RecordedLoads()).requests;
+    const deployment::RecordedLoads recorded =
+        deployment::parse_recorded(tests.recorded).value_or(deployment::RecordedLoads());
+    const RecordedRequests& requests = recorded.requests;
+    note_unsent_requests(recorded.unsent, deployment_, load, notes_);
     const bool has_ended =
         tests.first_reply.starts_with("exited") || tests.first_reply.starts_with("was killed");
     const bool was_simulated =
@@ -142,11 +147,6 @@ class RecordingPreparation {
           fmt::format("the tests failed, and their requests are raced anyway. {}",
                       tests.failures.empty() ? "Their command " + ending
                                              : fmt::to_string(fmt::join(tests.failures, "; "))));
-    }
-    if (requests.size() == deployment::most_recorded_requests) {
-      notes_.gaps.push_back(
-          {GapKind::not_tested,
-           fmt::format("the requests of the tests after the first {}", requests.size())});
     }
     busy_ = std::move(outcome);
   }
@@ -193,6 +193,7 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
   if (!runs_deployment(base) || !recorded_in(base).empty()) return job;
   for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
     for (const SavedRunOfTest& saved : job.*list) {
+      if (saved.is_selected) note_missing_values(saved.path, saved.trial.scenario, job.recording);
       if (job.has_only_saved_runs)
         base.lock_settings.put(recorded_setting, recorded_in(saved.trial.scenario));
     }
@@ -212,7 +213,7 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
     job.recording = {.gaps = {{GapKind::out_of_time, "the test ended while it recorded its load",
                                "Give it more time, or record fewer tests."}}};
   }
-  base.lock_settings.put(recorded_setting, deployment::recorded_text(loads));
+  base.lock_settings.put(recorded_setting, deployment::recorded_text(sealed(loads, *deployment)));
   if (!deployment->duration && !job.request.scenario.duration)
     base.duration = std::max(base.duration, time_for_two_turns(loads.requests, *deployment));
   return job;

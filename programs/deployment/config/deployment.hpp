@@ -20,6 +20,10 @@
 #include "programs/deployment/recorded/recorded_request.hpp"
 #include "programs/images/image.hpp"
 
+namespace lockstep::workers {
+class EnteredMask;
+}  // namespace lockstep::workers
+
 namespace lockstep::deployment {
 
 struct ServiceKind;
@@ -142,8 +146,8 @@ struct HttpStep {
 
 /// A HAR file or a team's tests. docs/recorded-loads.md documents the keys.
 struct RecordingSource {
-  std::string har{};  // as the file names it
-  std::string origin{};
+  std::string har{};     // as the file names it
+  std::string origin{};  // the one that was chosen, once the HAR file is read
   std::string tests{};
   std::string directory{};  // absolute
   Variables environment{};
@@ -151,6 +155,7 @@ struct RecordingSource {
   Words skipped{};                   // patterns for the endpoints that are not raced
   std::optional<FileError> error{};  // of the HAR file, which a saved finding does not need
   std::string summary{};             // of that file
+  UnsentRequests unsent{};           // from that file
 };
 
 struct Load {
@@ -222,7 +227,10 @@ struct Deployment {
   Words warnings{};       // about differences from Docker that can change a result
   std::string openapi{};  // the path of the file that lists the endpoints
   bool sends_recordings_once = false;
-  Variables hidden_values{};  // for the placeholders of the recorded requests
+  Variables hidden_values{};   // for the placeholders of the recorded requests
+  Variables entered_values{};  // see recorded/entered_values.hpp
+  Words missing_values{};      // the names of such values that neither a file nor a variable has
+  std::shared_ptr<const workers::EnteredMask> entered_mask{};  // null without a visit
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;

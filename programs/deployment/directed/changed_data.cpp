@@ -9,6 +9,7 @@
 #include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
+#include "programs/workers/entered_mask.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -143,6 +144,9 @@ Task<Result<void>> ChangedData::keep_first_phases(Env& env, std::size_t count) {
 }
 
 Task<Result<void>> ChangedData::skip_ids(Env& env, Order order) {
+  for (std::string& key : order.counters) {
+    if (deployment_.entered_mask) key = deployment_.entered_mask->unmasked(key);
+  }
   for (Store& store : stores_) {
     const Result<void> done =
         co_await store.watched->skip_ids(env, order.skipped_ids, order.counters);

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include <ctime>
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "formats/text/base64.hpp"
-#include "programs/deployment/config/env_file.hpp"
+#include "programs/deployment/load/content_coding.hpp"
+#include "programs/deployment/load/cookie_jar.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -28,13 +28,15 @@ std::string ascii_target(const std::string& target) {
 /// A request has only one Cookie header (RFC 6265, section 5.4). The step's own cookies win.
 Variables headers_with_cookies(const HttpCall& call) {
   Variables headers = call.headers;
-  if (call.cookies == nullptr || call.cookies->empty()) return headers;
+  if (call.cookies == nullptr) return headers;
+  const Variables cookies = cookies_for(*call.cookies, call.target);
+  if (cookies.empty()) return headers;
   const auto own = std::ranges::find_if(
       headers, [](const auto& header) { return in_upper_case(header.first) == "COOKIE"; });
   std::string& line = (own != headers.end() ? *own : headers.emplace_back("Cookie", "")).second;
   Words given = split_at(line, ';');
   for (std::string& cookie : given) cookie = split_once(stripped(cookie), '=').first;
-  for (const auto& [name, value] : *call.cookies) {
+  for (const auto& [name, value] : cookies) {
     if (std::ranges::count(given, name) == 0)
       line += fmt::format("{}{}={}", line.empty() ? "" : "; ", name, value);
   }
@@ -49,10 +51,9 @@ std::string request_bytes(const HttpCall& call) {
   const bool lacks_content =
       call.method == "GET" ||
       (call.is_recorded && is_any_of(call.method, {"DELETE", "HEAD", "OPTIONS"}));
-  if (!lacks_content || !call.body.empty()) {
-    bytes += fmt::format("Content-Length: {}\r\n", call.body.size());
-  }
-  return bytes + "\r\n" + call.body;
+  const std::string body = call.is_recorded ? compressed_body(call.headers, call.body) : call.body;
+  if (!lacks_content || !body.empty()) bytes += fmt::format("Content-Length: {}\r\n", body.size());
+  return bytes + "\r\n" + body;
 }
 
 /// A result without a code says why there was no response. `received` gets the response's bytes.
@@ -121,40 +122,6 @@ std::string redirect_target(const HttpCall& call, const EventResult& response) {
   const std::string path = call.target.substr(0, call.target.find('?'));
   const std::string base = location.starts_with('?') ? path : path.substr(0, path.rfind('/') + 1);
   return without_dot_segments(base + location);
-}
-
-/// The three forms of RFC 9110, section 5.6.7, and their usual mixtures.
-bool is_past_http_date(std::string date, Duration now) {
-  std::ranges::replace(date, '-', ' ');
-  for (const char* form : {" %a, %d %b %y %T", " %a, %d %b %Y %T", " %a %b %d %T %Y"}) {
-    std::tm time{};
-    if (::strptime(date.c_str(), form, &time) != nullptr) return ::timegm(&time) <= now / 1s;
-  }
-  return false;
-}
-
-/// Max-Age wins over Expires (RFC 6265, section 5.3).
-bool deletes_cookie(const std::string& attributes, Duration now) {
-  bool has_expired = false;
-  for (const std::string& attribute : split_at(attributes, ';')) {
-    const auto [key, value] = split_once(attribute, '=');
-    const std::string name = in_upper_case(stripped(key));
-    const std::optional<std::int64_t> seconds = number_in<std::int64_t>(stripped(value));
-    if (name == "MAX-AGE" && seconds) return *seconds <= 0;
-    if (name == "EXPIRES") has_expired = is_past_http_date(value, now);
-  }
-  return has_expired;
-}
-
-/// All replicas count as one site, and the attributes that restrict a cookie are ignored.
-void keep_cookies(const protocols::WholeHttpMessage& response, Duration now, Variables& cookies) {
-  for (const auto& [header, text] : response.headers) {
-    if (header != "set-cookie") continue;
-    const std::pair cookie = split_once(split_once(text, ';').first, '=');
-    set_variables(cookies, {cookie});
-    if (cookie.second.empty() || deletes_cookie(split_once(text, ';').second, now))
-      cookies.pop_back();
-  }
 }
 
 std::string xml_escaped(const std::string& text) {
@@ -241,9 +208,14 @@ Task<HttpAnswer> send_http(Env& env, HttpCall call) {
     const EventResult response = co_await exchange(env, call, until, bytes);
     const int status = number_in<int>(response.code).value_or(0);
     std::string_view rest = bytes;
-    if (status != 0) answer.responses.push_back(protocols::take_http_response(rest, call.method));
-    if (status != 0 && call.cookies != nullptr)
-      keep_cookies(answer.responses.back(), env.wall_now().time_since_epoch(), *call.cookies);
+    if (status != 0) {
+      decompress_body(
+          answer.responses.emplace_back(protocols::take_http_response(rest, call.method)));
+    }
+    if (status != 0 && call.cookies != nullptr) {
+      keep_cookies(answer.responses.back().headers, call.target, env.wall_now().time_since_epoch(),
+                   *call.cookies);
+    }
     const bool is_refused =
         response.status == EventResult::Status::skipped || (status >= 400 && status < 500);
     answer.text = response.text;

@@ -18,7 +18,7 @@ struct HttpCall {
   std::string body{};
   Duration timeout{};
   std::vector<int> accepted{};   // see HttpStep
-  Variables* cookies = nullptr;  // the sender's; null if it keeps none
+  Variables* cookies = nullptr;  // the sender's jar; null if it keeps none
   bool is_recorded = false;      // Its redirects are requests of their own.
 };
 

@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 
 #include "programs/deployment/config/env_file.hpp"
+#include "programs/deployment/load/cookie_jar.hpp"
 #include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/recorded/hidden_values.hpp"
 #include "programs/deployment/recorded/linking.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
+#include "programs/deployment/recorded/unsent_requests.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -72,6 +74,8 @@ RequestResult result_of(const RecordedRequest& request, const HttpAnswer& answer
   if (answer.responses.empty() || request.status >= 400) return answer.result;
   const protocols::WholeHttpMessage& response = answer.responses.back();
   if (response.status >= 400) return answer.result;
+  // The recording has no response to compare with.
+  if (request.status == 0) return RequestResult::succeeded;
   const std::string* const location = value_in(response.headers, "location");
   const bool is_same_place = response.status < 300 || location == nullptr ||
                              shape_of_location(*location) == request.location;
@@ -124,14 +128,15 @@ void LoadGenerator::add_recording(std::size_t load, const EventLog& log,
   const Progress& progress = progress_[load];
   if (progress.node_of_tests.empty()) return;
   Exchanges exchanges = suites_.exchanges(progress.node_of_tests, log, deployment_);
-  exchanges.resize(std::min(exchanges.size(), most_recorded_requests));
+  UnsentRequests unsent = take_unsent(exchanges);
   RecordedRequests requests = renumbered(linked_requests(exchanges), deployment_.loads.size() + 1);
   hide_known_secrets(requests, deployment_.secrets);
   for (RecordedRequest& request : requests) {
     request.recording = load + 1;
     request.name = endpoint_of(request);
   }
-  evidence.recorded = recorded_text({.requests = std::move(requests), .writes_responses = true});
+  evidence.recorded = recorded_text(
+      {.requests = std::move(requests), .writes_responses = true, .unsent = std::move(unsent)});
   evidence.failures = progress.failures_of_tests;
 }
 
@@ -221,14 +226,15 @@ Task<void> LoadGenerator::send_recorded(Sender& sender, std::size_t index) {
   const Load& load = deployment_.loads[origins_[index].load];
   const RecordedRequest& request = *load.recorded;
   Variables cookies = cookies_of(request, sender.values, sender.cookies);
+  const Variables sent_cookies = cookies_for(cookies, request.target);
   const Variables values =
-      placeholders_of(request, sender.values, cookies, deployment_.hidden_values);
+      placeholders_of(request, sender.values, sent_cookies, deployment_.hidden_values);
   const NodeId replica = next_replica(sender, load);
   origins_[index].unit.node = requests_[index].replica = world_->node(replica).name();
   requests_[index].text = request.name;
   HttpAnswer answer;
   if (request.is_http()) {
-    HttpStep step{request.method, request.target, request.body, headers_of(request, cookies)};
+    HttpStep step{request.method, request.target, request.body, headers_of(request, sent_cookies)};
     for (const auto& [name, value] : sender.load.source->headers)
       step.headers.emplace_back(name, fill_in(value, sender.values));
     HttpCall call = http_call_of(step, values, replica, deployment_.find(load.group)->ready.port);

@@ -8,6 +8,7 @@
 
 #include "formats/text/file_error.hpp"
 #include "programs/deployment/recorded/exchange.hpp"
+#include "programs/deployment/recorded/recorded_request.hpp"
 
 namespace lockstep::deployment {
 
@@ -16,9 +17,8 @@ constexpr std::uintmax_t largest_har_file = 256 << 20;
 struct Visit {
   std::string origin{};   // of the application
   Exchanges exchanges{};  // with it, in the order in which they began
-  std::size_t static_files = 0;
-  std::size_t of_other_hosts = 0;
-  std::size_t unanswered = 0;
+  UnsentRequests unsent{};
+  std::size_t repeated_files = 0;  // requests for a static file that an earlier one stands for
 };
 
 /// Without an `origin`, the application is the one on this port of the local host, or else the site

@@ -10,6 +10,7 @@
 #include "formats/protocols/values.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/recorded/request_values.hpp"
+#include "programs/deployment/recorded/unsent_requests.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -19,19 +20,6 @@ namespace {
 constexpr std::size_t shortest_unique_secret = 8;
 /// Each is searched for in each request. A visit has more only if every request has a random value.
 constexpr std::size_t most_secrets_within_texts = 200;
-
-/// A UUID and a slug have only shorter parts.
-bool looks_random(std::string_view value) {
-  constexpr std::size_t shortest_run = 16;
-  const auto is_alphanumeric = [](unsigned char c) { return std::isalnum(c) != 0; };
-  while (!value.empty()) {
-    const std::string_view run(value.begin(), std::ranges::find_if_not(value, is_alphanumeric));
-    if (run.size() >= shortest_run && is_distinctive(run) && !protocols::is_decimal(run))
-      return true;
-    value.remove_prefix(std::min(run.size() + 1, value.size()));
-  }
-  return false;
-}
 
 bool has_name_of_secret(const RequestValue& value, const RecordedRequest& request) {
   if (value.is_piece || value.part == RequestValue::Part::path) return false;
@@ -46,21 +34,8 @@ bool has_name_of_secret(const RequestValue& value, const RecordedRequest& reques
           (may_be_secret(name) || has_part(name, "session") || name == "code" || name == "sig"));
 }
 
-std::string variable_name_for(const std::string& field) {
-  std::string name = "HAR_" + in_upper_case(field.empty() || looks_random(field) ? "value" : field);
-  std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-  return name;
-}
-
 std::string placeholder_for(const std::string& name) {
   return fmt::format("{}{}}}", hidden_mark, name);
-}
-
-std::vector<std::string*> texts_of(RecordedRequest& request) {
-  std::vector<std::string*> texts{&request.target, &request.body};
-  for (auto& [name, value] : request.headers) texts.push_back(&value);
-  for (Link& link : request.links) texts.push_back(&link.fallback);
-  return texts;
 }
 
 void hide_within_texts(RecordedRequest& request, const std::string& name,
@@ -79,6 +54,32 @@ void hide_within_texts(RecordedRequest& request, const std::string& name,
 }
 
 }  // namespace
+
+/// A UUID and a slug have only shorter parts.
+bool looks_random(std::string_view value) {
+  constexpr std::size_t shortest_run = 16;
+  const auto is_alphanumeric = [](unsigned char c) { return std::isalnum(c) != 0; };
+  while (!value.empty()) {
+    const std::string_view run(value.begin(), std::ranges::find_if_not(value, is_alphanumeric));
+    if (run.size() >= shortest_run && is_distinctive(run) && !protocols::is_decimal(run))
+      return true;
+    value.remove_prefix(std::min(run.size() + 1, value.size()));
+  }
+  return false;
+}
+
+std::string variable_name_for(const std::string& field) {
+  std::string name = "HAR_" + in_upper_case(field.empty() || looks_random(field) ? "value" : field);
+  std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+  return name;
+}
+
+std::vector<std::string*> texts_of(RecordedRequest& request) {
+  std::vector<std::string*> texts{&request.target, &request.body};
+  for (auto& [name, value] : request.headers) texts.push_back(&value);
+  for (Link& link : request.links) texts.push_back(&link.fallback);
+  return texts;
+}
 
 void hide_known_secrets(RecordedRequests& requests, const Variables& secrets) {
   std::map<std::string, std::string> names;  // by value
@@ -114,8 +115,11 @@ Variables secrets_of_visit(const RecordedRequests& requests) {
   };
   for (const RecordedRequest& request : requests) {
     std::vector<ValueChange> found;
+    const bool is_static = request.is_safe() && names_static_file(request.target);
     for (const RequestValue& value : values_of(request)) {
-      if (value.has_placeholder() || overlaps(value, found)) continue;
+      // The names of a site's files have thousands of digests.
+      const bool names_file = is_static && value.part <= RequestValue::Part::query;
+      if (value.has_placeholder() || overlaps(value, found) || names_file) continue;
       const bool is_token =
           looks_random(value.value) && value.value.find_first_of(" :?\r\n") == std::string::npos;
       if (!is_token && !has_name_of_secret(value, request)) continue;

@@ -1,16 +1,20 @@
 #include "programs/deployment/recorded/recorded_loads.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 
 #include "formats/text/base64.hpp"
+#include "programs/deployment/recorded/entered_values.hpp"
 #include "programs/deployment/recorded/har_file.hpp"
 #include "programs/deployment/recorded/hidden_values.hpp"
 #include "programs/deployment/recorded/linking.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
+#include "programs/workers/entered_mask.hpp"
+#include "programs/workers/value_parts.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -30,9 +34,10 @@ RecordedRequests requests_of_har_files(Deployment& deployment, std::size_t first
       load.source->error = visit.error();
       continue;
     }
-    load.source->summary = fmt::format(
-        "to {}; left out: {} for static files, {} to other hosts, {} without a response",
-        visit->origin, visit->static_files, visit->of_other_hosts, visit->unanswered);
+    load.source->summary = fmt::format("to {}; not sent: {}; repeats of static files: {}",
+                                       visit->origin, visit->unsent.size(), visit->repeated_files);
+    load.source->origin = visit->origin;
+    load.source->unsent = std::move(visit->unsent);
     for (RecordedRequest& request :
          renumbered(linked_requests(visit->exchanges), first + all.size())) {
       request.recording = i + 1;
@@ -51,20 +56,31 @@ void add_secret(Deployment& deployment, const std::string& name, const std::stri
 }
 
 /// A value comes from today's files, or else from the environment variable of its name.
+std::string value_named(const std::string& name, const std::string* in_file,
+                        Deployment& deployment) {
+  if (in_file != nullptr) return *in_file;
+  if (const char* const in_environment = std::getenv(name.c_str())) return in_environment;
+  add_once(deployment.missing_values, name);
+  return "hidden-" + name;
+}
+
+/// Returns the values that the mask needs besides those of the files.
+Variables add_entered_values(RecordedRequests& requests, Deployment& deployment) {
+  const std::map<std::string, std::string> in_files(deployment.entered_values.begin(),
+                                                    deployment.entered_values.end());
+  Variables others;
+  const auto value_of = [&](const std::string& name) {
+    if (in_files.contains(name)) return in_files.at(name);
+    return others.emplace_back(name, value_named(name, nullptr, deployment)).second;
+  };
+  for (RecordedRequest& request : requests) unseal(request, value_of);
+  return others;
+}
+
 void add_hidden_values(const RecordedRequests& requests, const Variables& known,
                        Deployment& deployment) {
   for (const std::string& name : hidden_names_in(requests)) {
-    const std::string* const in_file = value_in(known, name);
-    const char* const in_environment = std::getenv(name.c_str());
-    if (in_file == nullptr && in_environment == nullptr) {
-      deployment.warnings.push_back(fmt::format(
-          "a recorded request needs the secret {0}, but its file is missing or has changed. Set "
-          "the environment variable {0}",
-          name));
-    }
-    const std::string value = in_file != nullptr          ? *in_file
-                              : in_environment != nullptr ? in_environment
-                                                          : "hidden-" + name;
+    const std::string value = value_named(name, value_in(known, name), deployment);
     deployment.hidden_values.emplace_back("hidden:" + name, value);
     add_secret(deployment, name, value);
   }
@@ -74,6 +90,59 @@ void add_hidden_values(const RecordedRequests& requests, const Variables& known,
       add_secret(deployment, "login",
                  base64(fill_in(split_once(*login, ' ').second, deployment.hidden_values)));
   }
+  if (deployment.missing_values.empty()) return;
+  deployment.warnings.push_back(
+      fmt::format("a recorded request needs values whose file is missing or has changed. Set these "
+                  "environment variables: {}",
+                  fmt::join(deployment.missing_values, ", ")));
+}
+
+/// The mask is that of the whole visit, whichever requests a scenario has. A saved finding then
+/// names its statements as the test did that found it.
+void add_entered_mask(const Variables& values, const RecordedRequests& routes,
+                      RecordedRequests& requests, Deployment& deployment) {
+  workers::WordSet public_words{"http", "https", "localhost"};
+  for (const RecordedRequest& request : routes) workers::add_words_of(request.name, public_words);
+  for (const NodeGroup& program : deployment.programs)
+    public_words.insert(std::to_string(program.ready.port));
+  const auto mask = std::make_shared<workers::EnteredMask>(values, std::move(public_words));
+  deployment.entered_mask = mask;
+  for (RecordedRequest& request : requests) {
+    for (std::string& key : request.changes) key = mask->unmasked(key);
+    for (Link& link : request.links) link.selector = mask->unmasked(link.selector);
+  }
+}
+
+/// Gives the requests their values, and the deployment its mask. A text that is not sealed is that
+/// of an earlier release, or of the replay that must see which values reach the stores.
+void add_values_of_visits(RecordedLoads& loads, bool is_whole_visit, Deployment& deployment) {
+  RecordedRequests visits = requests_of_har_files(deployment, deployment.loads.size() + 1);
+  Variables masked = secrets_of_visit(visits);
+  Variables secrets = deployment.secrets;
+  secrets.insert(secrets.end(), masked.begin(), masked.end());
+  const bool hides_all = is_whole_visit || loads.is_sealed;
+  if (hides_all) {
+    hide_known_secrets(visits, secrets);
+    for (RecordedRequest& request : visits) request.name = endpoint_of(request);
+    deployment.entered_values = entered_values_of(visits);
+    std::ranges::copy(deployment.entered_values, std::back_inserter(masked));
+  }
+  if (is_whole_visit) loads.requests = visits;
+  if (loads.is_sealed)
+    std::ranges::move(add_entered_values(loads.requests, deployment), std::back_inserter(masked));
+  add_hidden_values(loads.requests, secrets, deployment);
+  if (loads.requests.empty()) return;
+  for (const auto& [placeholder, value] : deployment.hidden_values) {
+    const std::string name = split_once(placeholder, ':').second;
+    if (hides_all || name.starts_with("HAR_")) masked.emplace_back(name, value);
+  }
+  // The replay compares responses with the recorded ones, in which a cookie's word may occur.
+  if (!hides_all)
+    std::erase_if(masked, [](const auto& one) { return workers::is_plain_word(one.second); });
+  if (loads.is_sealed)
+    std::ranges::move(variants_in(loads.requests, deployment), std::back_inserter(masked));
+  const bool has_routes = hides_all && !visits.empty();
+  add_entered_mask(masked, has_routes ? visits : loads.requests, loads.requests, deployment);
 }
 
 bool can_receive(const NodeGroup* group, const RecordedRequest& request) {
@@ -127,16 +196,8 @@ Result<void> place_requests(RecordedRequests requests, Deployment& deployment) {
 Result<void> add_recorded_loads(const std::string& text, Deployment& deployment) {
   Result<RecordedLoads> loads = text.empty() ? RecordedLoads() : parse_recorded(text);
   if (!loads) return fail(loads.error());
-  RecordedRequests visits;
-  if (text.empty() || has_part(text, hidden_mark))
-    visits = requests_of_har_files(deployment, deployment.loads.size() + 1);
-  Variables secrets = deployment.secrets;
-  std::ranges::move(secrets_of_visit(visits), std::back_inserter(secrets));
-  if (text.empty()) {
-    hide_known_secrets(visits, secrets);
-    for (RecordedRequest& request : visits) request.name = endpoint_of(request);
-    loads->requests = std::move(visits);
-  }
+  if (text.empty() || loads->is_sealed || has_part(text, hidden_mark))
+    add_values_of_visits(*loads, text.empty(), deployment);
   for (Load& load : deployment.loads) {
     if (!text.empty() || !load.source || load.source->tests.empty()) continue;
     load.command = load.source->tests;
@@ -144,7 +205,6 @@ Result<void> add_recorded_loads(const std::string& text, Deployment& deployment)
     load.timeout = longest_suite;
   }
   deployment.sends_recordings_once = loads->is_sent_once;
-  add_hidden_values(loads->requests, secrets, deployment);
   return place_requests(std::move(loads->requests), deployment);
 }
 

@@ -18,7 +18,8 @@ namespace {
 
 using OrderedJson = nlohmann::ordered_json;
 
-constexpr int version_of_recorded_text = 1;
+constexpr int version_of_plain_text = 1;
+constexpr int version_of_sealed_text = 2;
 constexpr std::size_t highest_load_number = 20 * most_recorded_requests;
 
 std::string line_of(const RecordedRequest& request, bool with_response) {
@@ -107,9 +108,11 @@ RecordedRequests renumbered(RecordedRequests requests, std::size_t first) {
 }
 
 std::string recorded_text(const RecordedLoads& loads) {
-  std::string text =
-      OrderedJson{{"version", version_of_recorded_text}, {"once", loads.is_sent_once}}.dump() +
-      "\n";
+  OrderedJson head{{"version", loads.is_sealed ? version_of_sealed_text : version_of_plain_text},
+                   {"once", loads.is_sent_once}};
+  for (const UnsentRequest& one : loads.unsent)
+    head["unsent"].push_back(OrderedJson::array({one.position, one.reason, one.endpoint}));
+  std::string text = head.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
   for (const RecordedRequest& request : loads.requests)
     text += line_of(request, loads.writes_responses);
   return text;
@@ -128,8 +131,12 @@ Result<RecordedLoads> parse_recorded(const std::string& text) {
       ++number;
       const OrderedJson json = OrderedJson::parse(without_deep_json(line));
       if (number == 1) {
-        if (json.at("version") != version_of_recorded_text) return refusal("has a later version");
+        loads.is_sealed = json.at("version") == version_of_sealed_text;
+        if (json.at("version") != version_of_plain_text && !loads.is_sealed)
+          return refusal("has a later version");
         loads.is_sent_once = json.at("once");
+        for (const OrderedJson& one : json.value("unsent", OrderedJson::array()))
+          loads.unsent.push_back({one.at(0), one.at(1), one.at(2)});
         continue;
       }
       RecordedRequest request = request_in(json);

@@ -2,6 +2,7 @@
 // The requests of a HAR file or of a team's tests, and their text in a scenario. A value that came
 // from an earlier response is a link to it. docs/decisions/0039-recorded-loads.md has the method.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@ constexpr std::string_view redis_method = "REDIS";
 
 constexpr std::string_view link_mark = "{link.";
 constexpr std::string_view hidden_mark = "{hidden:";
+constexpr std::string_view entered_mark = "{entered:";
 
 struct Link {
   std::size_t source = 0;  // the number of a request; 0 if `selector` is the name of a cookie
@@ -61,11 +63,28 @@ struct RecordedRequest {
 
 using RecordedRequests = std::vector<RecordedRequest>;
 
+/// A recorded request that cannot be sent as it was.
+struct UnsentRequest {
+  enum class Reason : std::uint8_t { other_origin, lost_body, too_large, stream, too_many };
+
+  std::size_t position = 0;  // in its recording, from 1
+  Reason reason{};
+  std::string endpoint{};  // "PUT /files/{id}", or "GET https://cdn.example"
+  std::string origin{};    // unless it is the application's
+  std::string path{};      // at that origin; it may have a secret, so it is never shown
+
+  bool operator==(const UnsentRequest&) const = default;
+};
+
+using UnsentRequests = std::vector<UnsentRequest>;
+
 struct RecordedLoads {
   RecordedRequests requests{};  // in the order of their numbers
   /// One sender goes through them once, because nothing could be checked under a fault.
   bool is_sent_once = false;
   bool writes_responses = false;  // to their text, which must then never be saved
+  UnsentRequests unsent{};        // of a team's tests
+  bool is_sealed = false;         // see entered_values.hpp
 };
 
 /// "/orders/*/*" tells a redirect to an order from one to the login, whatever its ID is.

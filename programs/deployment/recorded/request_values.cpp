@@ -20,21 +20,6 @@ bool starts_with_placeholder(std::string_view text) {
   return text.starts_with(link_mark) || text.starts_with(hidden_mark);
 }
 
-/// What a browser says about itself has no value of the application.
-bool describes_client(const std::string& header) {
-  return header.starts_with("sec-") || header.starts_with("accept") ||
-         is_any_of(header, {"host", "origin", "user-agent", "content-type", "cache-control",
-                            "pragma", "priority"});
-}
-
-std::string decoded(std::string_view raw, Encoding encoding, Part part) {
-  if (encoding == Encoding::percent)
-    return part == Part::path ? percent_decoded(raw) : form_decoded(std::string(raw));
-  if (encoding != Encoding::json || !has_part(raw, "\\")) return std::string(raw);
-  const nlohmann::json text = nlohmann::json::parse("\"" + std::string(raw) + "\"", nullptr, false);
-  return text.is_string() ? text.get<std::string>() : std::string(raw);
-}
-
 /// Reads one text of a request.
 class ValueFinder {
  public:
@@ -207,6 +192,20 @@ void add_values_of_body(const RecordedRequest& request, std::vector<RequestValue
 }
 
 }  // namespace
+
+bool describes_client(const std::string& header) {
+  return header.starts_with("sec-") || header.starts_with("accept") ||
+         is_any_of(header, {"host", "origin", "user-agent", "content-type", "cache-control",
+                            "pragma", "priority"});
+}
+
+std::string decoded(std::string_view raw, Encoding encoding, Part part) {
+  if (encoding == Encoding::percent)
+    return part == Part::path ? percent_decoded(raw) : form_decoded(std::string(raw));
+  if (encoding != Encoding::json || !has_part(raw, "\\")) return std::string(raw);
+  const nlohmann::json text = nlohmann::json::parse("\"" + std::string(raw) + "\"", nullptr, false);
+  return text.is_string() ? text.get<std::string>() : std::string(raw);
+}
 
 bool RequestValue::has_placeholder() const {
   return has_part(value, link_mark) || has_part(value, hidden_mark);

@@ -26,6 +26,10 @@ struct RequestValue {
   bool has_placeholder() const;
 };
 
+/// What a browser says about itself has no value of the application.
+bool describes_client(const std::string& header);
+std::string decoded(std::string_view raw, RequestValue::Encoding encoding, RequestValue::Part part);
+
 /// Each value comes before its pieces.
 std::vector<RequestValue> values_of(const RecordedRequest& request);
 

@@ -9,7 +9,7 @@
 #include "core/sorting.hpp"
 #include "formats/protocols/sql_tokens.hpp"
 #include "formats/text/decoding.hpp"
-#include "formats/text/gzip.hpp"
+#include "programs/deployment/load/content_coding.hpp"
 #include "programs/deployment/load/web_text.hpp"
 #include "programs/deployment/recorded/recorded_request.hpp"
 #include "programs/deployment/text.hpp"
@@ -123,10 +123,9 @@ Exchanges SuiteWatch::exchanges(const std::string& node, const EventLog& log,
     for (const auto& [time, request] : traffic->requests) {
       Exchange exchange{traffic->group, request,
                         protocols::take_http_response(rest, request.method)};
-      if (traffic->node != node || exchange.response.status < 200) break;
-      if (request.body.size() > largest_recorded_body) continue;
-      std::string& body = exchange.response.body;
-      if (is_gzip(body)) body = gunzip(body, largest_recorded_connection).value_or("");
+      if (traffic->node != node) break;
+      decompress_body(exchange.request);
+      decompress_body(exchange.response);
       exchange.request.target = target_of_url(request.target);
       timed.emplace_back(time, std::move(exchange));
     }

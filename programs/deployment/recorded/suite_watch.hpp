@@ -17,7 +17,8 @@ class SuiteWatch {
   /// Wraps the tap of a connection from the tests to a program.
   std::unique_ptr<programs::Tap> watch(Env& tests, std::string group,
                                        std::unique_ptr<programs::Tap> tap);
-  /// In the order in which they were sent. The statements come from the log.
+  /// In the order in which they were sent. The statements come from the log. A request without a
+  /// response has the status 0.
   Exchanges exchanges(const std::string& node, const EventLog& log,
                       const Deployment& deployment) const;
 

@@ -52,7 +52,7 @@ void Launcher::introduce_services() {
   const auto loaded = deployment_of(host().scenario.lock_settings);
   if (!loaded) return programs().give_up(loaded.error().text);
   deployment_ = *loaded;
-  hide_in_reports(workers::SecretMask(deployment().secrets));
+  hide_in_reports(workers::SecretMask(deployment().secrets, deployment().entered_mask));
   if (needs_preparation(deployment()) || std::ranges::any_of(deployment().services, has_data)) {
     const Result<std::string> data = prepared_data(deployment(), start_date().value_or(0s));
     if (!data) return programs().give_up(data.error().text);

@@ -120,8 +120,9 @@ class Visit(Case):
         finding = result["findings"][0]["saved"]
         self.assertEqual(self.result(finding)["status"], "unknown")
         self.assertIn("HAR_PASSWORD", self.printed)
-        self.assertEqual(self.result(finding, HAR_PASSWORD="Planted Pa55&word")["status"], "risk")
-        replayed = self.lockstep("replay", finding, HAR_PASSWORD="Planted Pa55&word")
+        login = {"HAR_LOGIN_USER": "seeded", "HAR_PASSWORD": "Planted Pa55&word"}
+        self.assertEqual(self.result(finding, **login)["status"], "risk")
+        replayed = self.lockstep("replay", finding, **login)
         self.assertEqual((replayed.returncode, replayed.stdout[:4]), (1, "RISK"))
         self.assertIn("UPDATE notes", replayed.stdout)
         (self.app / "schema.sql").unlink()

@@ -13,6 +13,7 @@
 #include "programs/deployment/recorded/shared_objects.hpp"
 #include "programs/deployment/recorded/suite_watch.hpp"
 #include "programs/deployment/text.hpp"
+#include "tests/programs/deployment/har_entries.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -198,36 +199,6 @@ TEST(SharedObjects, TwoObjectsOfOneKindStayTwo) {
   SharedObjects shared(requests, {"account", "account", "transfer"});
   const RecordedRequest transfer = shared.at(shared.add_copy(3));
   EXPECT_NE(transfer.links.at(0).source, transfer.links.at(1).source);
-}
-
-nlohmann::json har_entry(const std::string& method, const std::string& url,
-                         const std::string& type = "text/html", int status = 200) {
-  return {{"request", {{"method", method}, {"url", url}, {"headers", nullptr}}},
-          {"response", {{"status", status}, {"content", {{"mimeType", type}}}}}};
-}
-
-FileResult<Visit> visit_of(const std::vector<nlohmann::json>& entries,
-                           const std::string& origin = "") {
-  return visit_in(nlohmann::json{{"log", {{"entries", entries}}}}.dump(), "/absent", origin, 8000);
-}
-
-TEST(HarFile, LeavesOutStaticFilesOtherHostsAndUnansweredRequests) {
-  const std::vector entries{har_entry("GET", "https://www.shop.example/"),
-                            har_entry("GET", "https://api.shop.example/logo", "image/png"),
-                            har_entry("GET", "https://api.shop.example/app.js?v=1", ""),
-                            har_entry("POST", "https://api.shop.example/orders#top"),
-                            har_entry("POST", "https://api.shop.example/aborted", "", 0),
-                            har_entry("POST", "https://tracker.test/a"),
-                            har_entry("POST", "https://tracker.test/b"),
-                            har_entry("GET", "data:text/plain,x")};
-  const Visit visit = *visit_of(entries);
-  ASSERT_EQ(visit.exchanges.size(), 1U);
-  EXPECT_EQ(visit.exchanges[0].request.target, "/orders");
-  EXPECT_EQ(*value_in(visit.exchanges[0].request.headers, "host"), "localhost");
-  EXPECT_EQ(std::tuple(visit.static_files, visit.of_other_hosts, visit.unanswered),
-            std::tuple(2, 4, 1));
-  EXPECT_EQ(visit_of(entries, "https://tracker.test/")->exchanges.size(), 2U);
-  EXPECT_THAT(visit_of(entries, "http://x").error().advice, HasSubstr("https://api.shop.example"));
 }
 
 TEST(HarFile, ReadsTheFormsThatBrowsersAndProxiesWrite) {
