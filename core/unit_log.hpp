@@ -30,6 +30,9 @@ constexpr std::string_view responses_object = "responses";
 constexpr const char* request_field = "request";
 /// The field with the name of a Redis key.
 constexpr const char* key_field = "key";
+/// Those with its expiry, and with the place of an element in its list or stream.
+constexpr const char* expiry_field = "expires";
+constexpr const char* position_field = "position";
 
 /// It replaces each time in the data that lies within the compared units.
 constexpr std::string_view current_time = "(now)";

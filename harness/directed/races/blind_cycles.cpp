@@ -54,7 +54,7 @@ bool mentions(const std::string& text, const std::string& word) {
 
 bool uses_part_of_key(const Event& event, const DataAccess& access, const std::string& part) {
   const bool is_about_ttl = mentions(event.name, "TTL") || mentions(event.name, "EXPIRE");
-  if (part == "expires") return is_about_ttl || access.ttl > 0s;
+  if (part == expiry_field) return is_about_ttl || access.ttl > 0s;
   if (is_about_ttl || (event.name == "EXISTS" && !part.empty())) return false;
   return part.empty() || part == "value" || part == "field" || access.where.empty() ||
          std::ranges::count(access.where, part, &Field::name) > 0;

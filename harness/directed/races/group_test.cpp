@@ -223,13 +223,13 @@ class GroupTest::RaceTest {
     if (is_fresh_) note_obstacle(obstacle, kind);
   }
 
-  bool is_damage(const std::string& object) const {
-    return object != responses_object && !state_.recording.minor_objects.contains(object);
+  bool is_damage(const DataDifference& one) const {
+    return one.object != responses_object && !state_.recording.minor_objects.contains(one.object) &&
+           one.names != std::vector{one.object + "." + position_field};
   }
 
   RaceRank rank_of(const Comparison& found) const {
-    if (std::ranges::any_of(found.differences,
-                            [this](const auto& one) { return is_damage(one.object); }))
+    if (std::ranges::any_of(found.differences, [this](const auto& one) { return is_damage(one); }))
       return RaceRank::damaged_data;
     return found.has_error ? RaceRank::error : RaceRank::minor;
   }
@@ -241,7 +241,7 @@ class GroupTest::RaceTest {
     for (const RaceFinding& one : group_.findings_)
       std::ranges::copy(shown_names_of(one), std::back_inserter(shown));
     const auto is_shown = [&, filter = DataFilter(shown)](const DataDifference& one) {
-      return !is_damage(one.object) ||
+      return !is_damage(one) ||
              std::ranges::all_of(one.names, std::bind_front(&DataFilter::accepts, &filter));
     };
     const auto known = std::ranges::find_if(
@@ -312,7 +312,7 @@ class GroupTest::RaceTest {
     if (late > 0s) return give_up_on("a request went on working long after its response");
     Comparison found = examined.for_runs(fresh()).compare(failed, order);
     sort_stably_by(found.differences,
-                   [this](const DataDifference& one) { return !is_damage(one.object); });
+                   [this](const DataDifference& one) { return !is_damage(one); });
     if (CancellationScope::is_cancelled()) return;
     if (found.status != Status::violated)
       return give_up_on(object + " differed from the serial orders in one run, but not in another");

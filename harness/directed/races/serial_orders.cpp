@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <numeric>
 #include <span>
 
@@ -53,6 +54,20 @@ std::span<const UnitRun> with_later_jobs(const Outcome& outcome) {
   return std::span(unit_log_of(outcome).units).subspan(order_in(outcome.scenario).compared_from);
 }
 
+/// Removes the old and the new expiry of each key that has both.
+void drop_extensions(Data& changes) {
+  const auto is_expiry = [](const DataItem& item) {
+    return item.is_of_key && item.fields.contains(expiry_field) && item.fields.contains(key_field);
+  };
+  std::map<std::string, std::set<std::int64_t>> signs;
+  for (const DataItem& item : changes) {
+    if (is_expiry(item)) signs[item.fields.at(key_field)].insert(item.count);
+  }
+  std::erase_if(changes, [&](const DataItem& item) {
+    return is_expiry(item) && signs[item.fields.at(key_field)].size() == 2;
+  });
+}
+
 std::set<std::string> key_names_in(const Outcome& outcome) {
   std::set<std::string> names;
   for (const DataItem& item : unit_log_of(outcome).data) {
@@ -88,7 +103,10 @@ Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& 
   std::erase_if(data, [&](const DataItem& item) {
     return item.object == responses_object && refused.contains(item.fields.at(request_field));
   });
-  return filter_.changes_in(data);
+  Data changes = filter_.changes_in(data);
+  // A request that is refused may still extend its session.
+  if (!refused.empty()) drop_extensions(changes);
+  return changes;
 }
 
 /// A request may name an ID that an earlier one has created, and then fails if that has moved.

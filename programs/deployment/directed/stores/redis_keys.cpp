@@ -219,7 +219,7 @@ void add_content_items(const KeyName& key, const KeyState& before, const KeyStat
                                                has_order(after) ? after.elements : none)) {
     DataItem& item = add_key_item(key, change.count, items);
     add_data_field(item, "value", std::string(change.element));
-    item.fields["position"] = std::to_string(change.position);
+    item.fields[position_field] = std::to_string(change.position);
   }
   add_group_items(key, before, -1, items);
   add_group_items(key, after, 1, items);
@@ -229,7 +229,7 @@ void add_expiry_items(const KeyName& key, const KeyState& before, const KeyState
                       DataItems& items) {
   for (const auto& [state, count] : {std::pair(&before, -1), std::pair(&after, 1)}) {
     if (state->expiry_ms >= 0)
-      add_key_item(key, count, items).fields["expires"] = std::to_string(state->expiry_ms);
+      add_key_item(key, count, items).fields[expiry_field] = std::to_string(state->expiry_ms);
   }
 }
 
