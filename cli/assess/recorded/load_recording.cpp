@@ -193,7 +193,7 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
   if (!runs_deployment(base) || !recorded_in(base).empty()) return job;
   for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
     for (const SavedRunOfTest& saved : job.*list) {
-      if (saved.is_selected) note_missing_values(saved.path, saved.trial.scenario, job.recording);
+      note_missing_values(saved.path, saved.trial.scenario, job.recording);
       if (job.has_only_saved_runs)
         base.lock_settings.put(recorded_setting, recorded_in(saved.trial.scenario));
     }
