@@ -5,6 +5,7 @@
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
 #include "harness/directed/orders.hpp"
+#include "harness/directed/races/footprint.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -19,8 +20,14 @@ bool is_part_of_lock(const std::string& object, Protocol protocol, const EventLo
   });
 }
 
+bool moves_sequence(const std::string& statement) {
+  return in_lower_case(statement).find("setval(") != std::string::npos;
+}
+
 /// Empty if the event changes no data, or only data that is read.
 std::string unread_store_of(const Event& event, const EventLog& log, const UnitLog& units) {
+  // The values of a sequence are renamed, so it does not show where a request has moved one.
+  if (event.protocol == Protocol::postgres && moves_sequence(event.statement)) return "sequences";
   const auto written = std::ranges::find_if(event.accesses, [&](const DataAccess& access) {
     return access.writes() && !is_part_of_lock(access.object, event.protocol, log);
   });

@@ -85,12 +85,20 @@ bool concern_same_value(const ValueUse& one, const ValueUse& other) {
   return reports::may_meet(one.touch, other.touch);
 }
 
-/// A unit that reads a value again before it writes, as a retry does, relies on the later read.
-void add_use(const ValueUse& use, std::vector<ValueUse>& uses) {
+bool is_failed_write(const Event& event) {
+  return std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
+    return access.writes() && (!access.has_effect || !event.committed_by);
+  });
+}
+
+/// A unit that reads a value again after a write of its own has failed relies on the later read.
+void add_use(const ValueUse& use, std::optional<std::size_t> failed_write,
+             std::vector<ValueUse>& uses) {
   const auto latest = std::find_if(uses.rbegin(), uses.rend(), [&](const ValueUse& one) {
     return one.unit == use.unit && concern_same_value(one, use);
   });
-  if (!use.writes() && latest != uses.rend() && !latest->writes()) {
+  if (!use.writes() && latest != uses.rend() && !latest->writes() &&
+      failed_write > latest->touch.event->index) {
     *latest = use;
   } else {
     uses.push_back(use);
@@ -111,8 +119,11 @@ std::vector<ValueUse> uses_of(const std::string& name, const Outcome& outcome, B
   const Order order = order_in(outcome.scenario);
   std::vector<ValueUse> uses;
   for (std::size_t unit = order.compared_from; unit < order.units.size(); ++unit) {
-    for (const std::size_t index : log.units->units[unit].events) {
+    const UnitRun& run = log.units->units[unit];
+    std::optional<std::size_t> failed_write;
+    for (const std::size_t index : run.events) {
       const Event& event = log.events[index];
+      if (is_failed_write(event)) failed_write = index;
       for (const DataAccess& access : event.accesses) {
         const std::optional<BlindName> parts = split_for(name, access.object);
         if (!parts || !event.result.is_ok() || !uses_column(event, access, parts->column) ||
@@ -120,9 +131,13 @@ std::vector<ValueUse> uses_of(const std::string& name, const Outcome& outcome, B
           continue;
         found = *parts;
         const WorldTime at = access.writes() ? commit_time_of(event, log) : event.replied;
-        add_use({unit, {&event, &access, "", at}, commutes(event, access, parts->column)}, uses);
+        add_use({unit, {&event, &access, "", at}, commutes(event, access, parts->column)},
+                failed_write, uses);
       }
     }
+    const auto is_own = [&](const ValueUse& one) { return one.unit == unit; };
+    const auto is_own_write = [&](const ValueUse& one) { return is_own(one) && one.writes(); };
+    if (run.was_refused && std::ranges::none_of(uses, is_own_write)) std::erase_if(uses, is_own);
   }
   return uses;
 }

@@ -6,6 +6,7 @@
 
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
+#include "harness/directed/races/unit_effects.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
@@ -121,10 +122,13 @@ class FootprintReader {
   std::vector<DataUse> uses_of(const Event& event) const {
     const std::string store = event.connection ? log_.connections[*event.connection].store : "";
     const auto service = units_.is_read.find(group_of_node(store));
-    // The statements of another program belong to the unit, and the calls to a stub have no order.
-    if (event.protocol == Protocol::http && (service == units_.is_read.end() || service->second))
-      return {};
+    // The statements of another program belong to the unit. Other calls to a stub have no order.
+    if (event.protocol == Protocol::http && service == units_.is_read.end()) return {};
     std::vector<DataUse> uses;
+    if (event.protocol == Protocol::http && service->second) {
+      if (replaces_resource(event.name)) uses.push_back({UseKind::write, store, event.statement});
+      return uses;
+    }
     const bool is_opaque = event.protocol == Protocol::unknown ||
                            event.protocol == Protocol::http || !event.is_understood ||
                            is_coordination(event.protocol) ||

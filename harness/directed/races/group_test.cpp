@@ -8,6 +8,7 @@
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
 #include "harness/directed/races/stop_search.hpp"
+#include "harness/directed/races/unit_effects.hpp"
 #include "harness/directed/races/unseen_writes.hpp"
 #include "harness/directed/remembered_runs.hpp"
 #include "harness/directed/unread_stores.hpp"
@@ -62,20 +63,17 @@ bool lacks_result_of_invariant(const Outcome& interleaved, const Outcome& serial
                              serial.record.application.invariants, std::not_fn(is_lost));
 }
 
-DataFilter without_accepted(const DataFilter& filter) {
-  DataFilter plain;
-  plain.ignore(filter.ignored());
-  return plain;
-}
-
 bool removes_data_of(const std::string& pattern, const Outcome& outcome) {
   const DataFilter filter({pattern});
-  return std::ranges::any_of(unit_log_of(outcome).data, [&](const DataItem& item) {
-    return filter.accepts(item.object) || std::ranges::any_of(item.fields, [&](const auto& field) {
-             return filter.accepts(item.object + "." + field.first) ||
-                    (item.is_of_key && field.first == key_field && filter.accepts(field.second));
-           });
-  });
+  return std::ranges::any_of(effects_of(outcome, stored_headers_in(outcome)),
+                             [&](const DataItem& item) {
+                               return filter.accepts(item.object) ||
+                                      std::ranges::any_of(item.fields, [&](const auto& field) {
+                                        return filter.accepts(item.object + "." + field.first) ||
+                                               (item.is_of_key && field.first == key_field &&
+                                                filter.accepts(field.second));
+                                      });
+                             });
 }
 
 }  // namespace
@@ -115,6 +113,7 @@ class GroupTest::RaceTest {
     if (result_.obstacle) return result_;
     if (race_.must_succeed && std::ranges::none_of(serial_runs, has_first_unit_succeeded))
       give_up_on("its request no longer succeeds when it runs alone");
+    serial_.compare_stored_headers(serial_runs);
     if (compares_data_) check_that_writes_show(serial_runs);
     if (needs_fresh_runs_) return std::nullopt;
     const std::vector<Outcome> outcomes = search.run_single_stops();
@@ -169,7 +168,7 @@ class GroupTest::RaceTest {
       return std::ranges::any_of(outcomes, std::bind_front(removes_data_of, pattern));
     };
     if (is_excused_ || std::ranges::none_of(group_.filter_.accepted(), has_effect)) return;
-    SerialOrders plain(without_accepted(group_.filter_), runs_);
+    SerialOrders plain = serial_.without_accepted();
     if (std::ranges::any_of(outcomes, [&](const Outcome& one) {
           return plain.compare(one, order_in(race_.scenario)).status != Status::holds;
         }))
@@ -184,9 +183,9 @@ class GroupTest::RaceTest {
     if (!expected) return false;
     if (std::ranges::includes(state_.noise, expected->unexplained())) return true;
     const Outcome alone = fresh().run_one(serial.scenario);
-    if (const auto other = has_data(alone)
-                               ? SerialOrders(group_.filter_, fresh()).expected_of(alone)
-                               : std::nullopt)
+    SerialOrders afresh(group_.filter_, fresh());
+    afresh.compare_stored_headers({serial});
+    if (const auto other = has_data(alone) ? afresh.expected_of(alone) : std::nullopt)
       state_.noise.insert(other->varying().begin(), other->varying().end());
     return std::ranges::includes(state_.noise, expected->unexplained());
   }

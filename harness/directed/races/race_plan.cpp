@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "core/sorting.hpp"
+#include "harness/directed/races/shared_rows.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -36,6 +37,15 @@ std::size_t stops_between(const Example& one, const Example& other,
          stops_of(other.summary.footprint, {one.summary.footprint}, rows).size();
 }
 
+/// A single conflict needs no stop, but it may lead the later unit into a branch that has more.
+std::size_t weight_of_pair(const Example& one, const Example& other,
+                           RowMatch rows = RowMatch::same_rows) {
+  const Footprint& first = one.summary.footprint;
+  const Footprint& second = other.summary.footprint;
+  const bool conflicts = !conflicts_of(first, {second}, rows).empty();
+  return conflicts ? stops_between(one, other, rows) + 1 : 0;
+}
+
 const Footprint& main_footprint_of(const Example& example) {
   return example.without_bookkeeping ? *example.without_bookkeeping : example.summary.footprint;
 }
@@ -47,14 +57,15 @@ class RacePlanner {
  public:
   RacePlanner(const Flows& flows, const Recording& recording, bool with_repeats)
       : flows_(flows), with_repeats_(with_repeats) {
-    std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> numbers;
     for (const Example& example : recording.examples) {
       if (unit_of(example).is_job() && !example.summary.has_succeeded) continue;
-      const auto [known, is_new] = numbers.try_emplace(branch_of(example), branches_.size());
+      const auto [known, is_new] =
+          branch_numbers_.try_emplace(branch_of(example), branches_.size());
       if (is_new) branches_.emplace_back();
       branches_[known->second].push_back(&example);
     }
     find_main_branches();
+    for (const Example& unit : recording.further_units) add_further_unit(unit);
   }
 
   void add_saved(const SavedRace& saved, std::size_t number) {
@@ -88,6 +99,8 @@ class RacePlanner {
     put_likely_recorded_races_first(first_unsaved, first_pair);
     numbers_.clear();
     for (std::size_t i = 0; i < groups_.size(); ++i) numbers_[groups_[i].name] = i;
+    add_pairs_on_shared_rows();
+    for (const Variants* branch : main_) add_race_after_other_loads(*branch->front());
     for (const Variants* branch : paired) add_races_with_jobs(*branch->front());
     for (const Variants* branch : main_) add_triples(*branch->front());
     find_lone_writers();
@@ -121,13 +134,13 @@ class RacePlanner {
 
   /// The main branches are the first of each unit that succeeds, and each further one that changes
   /// other data. A recorded request has only a few, in each of which somebody has tried something
-  /// else. A refusal that writes nothing is allowed in every race, so it needs no rival.
+  /// else. A request that is refused in every serial order may get through in a race.
   void find_main_branches() {
     std::map<std::string, std::set<std::string>> changes;  // by the unit's name
     for (const Variants& branch : branches_) {
       const Example& first = *branch.front();
       if (!first.summary.has_succeeded) {
-        if (!first.summary.changes.empty()) rare_.push_back(&branch);
+        if (!first.summary.statements.empty()) rare_.push_back(&branch);
         continue;
       }
       const auto [known, is_new] = changes.try_emplace(flows_.name_of(unit_of(first)));
@@ -273,6 +286,7 @@ class RacePlanner {
         (is_recorded || std::ranges::count(main_, &branch) == 0))
       return;
     Race* const race = add(order_for({first, first}), stops_between(first, first) / 2, true, true);
+    note_shape_of_own_race(first);
     if (race != nullptr) race->must_succeed = first.summary.has_succeeded && first.position == 0;
     if (stops_between(first, first) == 0 && !is_recorded) return;
     add_repeat(first);
@@ -286,7 +300,9 @@ class RacePlanner {
           stops_between(first, *other) > (rival == nullptr ? 0 : stops_between(first, *rival)))
         rival = other;
     }
-    if (rival != nullptr) add(order_for({first, *rival}), stops_between(first, *rival), false);
+    if (rival == nullptr) return;
+    shapes_.insert(shape_of(first, *rival));
+    add(order_for({first, *rival}), stops_between(first, *rival), false);
   }
 
   /// Both run in the state before the cause, such as that with one free place.
@@ -334,15 +350,19 @@ class RacePlanner {
   /// Of the variants of two written requests, those with the most in common. Empty if they never
   /// use the same rows.
   std::vector<Example> written_pair_of(const Variants& one, const Variants& other) const {
-    if (std::optional<Example> aimed = aimed_at(*other.front(), *one.front()))
+    if (std::optional<Example> aimed = aimed_at(*other.front(), *one.front())) {
+      for (const Example* variant : other) {
+        if (variant->request.id == aimed->request.id) aimed->summary = variant->summary;
+      }
       return {*one.front(), std::move(*aimed)};
+    }
     std::vector<Example> pair;
-    std::size_t stops = 0;
+    std::size_t weight = 0;
     for (const Example* a : one) {
       for (const Example* b : other) {
-        if (stops_between(*a, *b) <= stops) continue;
+        if (weight_of_pair(*a, *b) <= weight) continue;
         pair = {*a, *b};
-        stops = stops_between(*a, *b);
+        weight = weight_of_pair(*a, *b);
       }
     }
     return pair;
@@ -351,21 +371,22 @@ class RacePlanner {
   static PairRank rank_of(const std::vector<Example>& pair, bool is_rare) {
     const Footprint& first = main_footprint_of(pair[0]);
     const Footprint& second = main_footprint_of(pair[1]);
-    if (stops_of(first, {second}, RowMatch::any_rows).empty() &&
-        stops_of(second, {first}, RowMatch::any_rows).empty())
+    if (conflicts_of(first, {second}, RowMatch::any_rows).empty())
       return PairRank::only_bookkeeping;
-    if (is_rare) return PairRank::rare_branch;
+    if (is_rare || stops_between(pair[0], pair[1], RowMatch::any_rows) == 0)
+      return PairRank::rare_branch;
     return first.writes() && second.writes() ? PairRank::two_writers : PairRank::with_reader;
   }
 
   /// Two units that only write back what they have read leave nothing for each other to notice.
   void add_pair(const Variants& one, const Variants& other, bool is_rare) {
-    if (stops_between(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
+    if (weight_of_pair(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
     const bool is_recorded =
         flows_.is_recorded(one.front()->request) || flows_.is_recorded(other.front()->request);
     const std::vector<Example> pair =
         is_recorded ? recorded_pair_of(one, other) : written_pair_of(one, other);
     if (pair.empty()) return;
+    if (!is_recorded) shapes_.insert(shape_of(pair[0], pair[1]));
     const PairRank rank = rank_of(pair, is_rare);
     if ((rank == PairRank::only_bookkeeping && pair[0].only_refreshes && pair[1].only_refreshes) ||
         add(order_for(pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) == nullptr)
@@ -378,6 +399,73 @@ class RacePlanner {
     };
     if (is_recorded && rank == PairRank::two_writers && path_of(pair[0]) == path_of(pair[1]))
       on_one_path_.insert(last_name_);
+  }
+
+  UnitOfBranch with_branch(const Example& example) const {
+    return {&example.summary.footprint, branch_numbers_.at(branch_of(example))};
+  }
+
+  ConflictShape shape_of(const Example& one, const Example& other) const {
+    return conflict_shape_of(with_branch(one), with_branch(other));
+  }
+
+  /// It gets the state of its branch's example, for its own ID.
+  void add_further_unit(const Example& unit) {
+    const auto branch = branch_numbers_.find(branch_of(unit));
+    if (branch == branch_numbers_.end() || unit_of(unit).is_job()) return;
+    const Example& first = *branches_[branch->second].front();
+    further_units_.emplace_back(unit).state = aimed_at(first, unit).value_or(first).state;
+  }
+
+  /// Its rival is the next request of its load with the same ID.
+  void note_shape_of_own_race(const Example& first) {
+    const auto next = std::ranges::find_if(further_units_, [&](const Example& one) {
+      return branch_of(one) == branch_of(first) && one.request.id == first.request.id &&
+             one.request.request > first.request.request;
+    });
+    if (!flows_.load_of(first.request).differs_by_request) {
+      shapes_.insert(shape_of(first, first));
+    } else if (next != further_units_.end()) {
+      shapes_.insert(shape_of(first, *next));
+    }
+  }
+
+  /// One race for each further way in which two written requests conflict.
+  void add_pairs_on_shared_rows() {
+    Variants all;
+    for (const Variants& branch : branches_) {
+      std::ranges::copy_if(branch, std::back_inserter(all), [this](const Example* one) {
+        return !flows_.is_recorded(one->request) && !unit_of(*one).is_job();
+      });
+    }
+    for (const Example& unit : further_units_) all.push_back(&unit);
+    std::vector<UnitOfBranch> units;
+    for (const Example* one : all) units.push_back(with_branch(*one));
+    for (const auto& [a, b] : pairs_on_shared_rows(units)) {
+      const std::size_t stops = stops_between(*all[a], *all[b]);
+      if (stops > 0 && !is_same_flow(all[a]->request, all[b]->request) &&
+          shapes_.insert(conflict_shape_of(units[a], units[b])).second)
+        add(order_for({*all[a], *all[b]}), stops, false);
+    }
+  }
+
+  /// In its smallest state, a request may have nothing to do, as a payout before any sale has.
+  void add_race_after_other_loads(Example unit) {
+    if (flows_.is_recorded(unit.request) || unit.summary.changes.empty()) return;
+    const std::size_t known = unit.state.size();
+    for (const Variants* branch : main_) {
+      const Example other = aimed_at(*branch->front(), unit).value_or(*branch->front());
+      if (other.request.load == unit.request.load || flows_.is_recorded(other.request) ||
+          other.summary.changes.empty() || other.state.size() > most_flows_of_shared_state ||
+          std::ranges::count(unit.state, other.request.load, &OrderedUnit::load) > 0 ||
+          conflicts_of(unit.summary.footprint, {other.summary.footprint}, RowMatch::any_rows)
+              .empty())
+        continue;
+      unit.state.insert(unit.state.end(), other.state.begin(), other.state.end());
+      unit.state.push_back(other.request);
+    }
+    const std::size_t stops = stops_between(unit, unit) / 2;
+    if (unit.state.size() > known && stops > 0) add(order_for({unit, unit}), stops, true, true);
   }
 
   /// A job can begin while its own request is still open, or follow a rival at once.
@@ -429,6 +517,9 @@ class RacePlanner {
   const Flows& flows_;
   const bool with_repeats_;
   std::vector<Variants> branches_;
+  std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> branch_numbers_;
+  std::vector<Example> further_units_;
+  std::set<ConflictShape> shapes_;  // of the planned races of written loads
   std::vector<const Variants*> main_;
   std::vector<const Variants*> rare_;
   std::vector<RaceGroup> groups_;

@@ -140,17 +140,15 @@ class RaceSearch {
 
   /// With invariants, the search under faults says whether the requests compete.
   void add_unplanned(RaceResult& result) const {
-    const auto add = [&](const std::string& unit, const Gap& obstacle) {
-      const std::string race = unit + " with itself";
+    const auto add = [&](const std::string& race, const Gap& obstacle) {
       enter({LedgerKey::Kind::overlap, race}, race, {.obstacle = obstacle}, result);
     };
-    for (const auto& [unit, reason] : recording.missing_examples)
-      add(unit, {GapKind::uncompared_requests, reason,
-                 "Let the requests behave the same whenever the data is the same."});
+    for (const auto& [race, obstacle] : recording.impossible_races) add(race, obstacle);
     if (!options_.compares_data) return;
     for (const std::string& unit : plan.lone_writers)
-      add(unit, {GapKind::no_competition, "no other request or job can overlap it",
-                 "Give its load a `concurrency` of at least 2.", GapEffect::forbids_pass});
+      add(unit + " with itself",
+          {GapKind::no_competition, "no other request or job can overlap it",
+           "Give its load a `concurrency` of at least 2.", GapEffect::forbids_pass});
   }
 
   static void add_part(RaceResult& whole, RaceResult part) {

@@ -1,5 +1,7 @@
 #include "harness/directed/races/recording.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
@@ -16,8 +18,8 @@ namespace {
 using Requests = std::vector<OrderedUnit>;
 using FlowSummary = std::vector<UnitSummary>;
 
-/// A further ID is an example only if its request takes another branch.
-constexpr std::size_t most_alike_ids_of_load = 4;
+/// The busy run has the further IDs that the load reaches.
+constexpr std::size_t most_ids_sent_alone = 4;
 constexpr int most_recordings = 4;
 
 /// A run of some flows from the initial state.
@@ -55,13 +57,14 @@ class Recorder {
       const LoadEvidence::Kind kind = flows_.loads()[load - 1].kind;
       if (kind == LoadEvidence::Kind::recorded) add_recorded(flows_.request(load, 1));
       if (kind != LoadEvidence::Kind::written) continue;
-      const std::size_t ids = flows_.loads()[load - 1].ids.size();
+      const std::size_t ids = std::min(flows_.loads()[load - 1].ids.size(), most_ids_sent_alone);
       learn_from({flows_.request(load, 1), flows_.request(load, 2)}, true);
       for (std::size_t id = 2; id <= ids; ++id) add_variant(flows_.request(load, 1, id));
     }
     std::erase_if(history, [this](const OrderedUnit& one) { return flows_.is_recorded(one); });
     if (!history.empty()) learn_from(history, false);
     note_loads_without_success();
+    note_races_with_timers();
     result.minor_objects = mark_bookkeeping(result.examples, flows_);
     result.minor_objects.merge(logs_in(result.examples, flows_));
     result.minor_objects.merge(sessions_in(result.examples, cookies_));
@@ -117,11 +120,32 @@ class Recorder {
     const Outcome second = run(with_other_timing(first.scenario));
     if (is_over()) return;
     written_ = written_objects(first, result.background);
+    timers_ = data_rewritten_by_timers(first, result.background);
     std::ranges::set_difference(result.background.objects, written_,
                                 std::inserter(result.ignored, result.ignored.end()));
     if (!batch_) return;
     note_memory(tour, summaries(first), summaries(second),
                 written_objects(second, result.background));
+  }
+
+  void note_missing_example(const OrderedUnit& unit, const std::string& reason) {
+    result.impossible_races[flows_.name_of(unit) + " with itself"] = {
+        GapKind::uncompared_requests, reason,
+        "Let the requests behave the same whenever the data is the same."};
+  }
+
+  /// Invariants are also checked in runs that pause a timer before each of its statements.
+  void note_races_with_timers() {
+    for (const auto& [group, timer] : timers_) {
+      for (const Example& example : result.examples) {
+        if (!compares_data_ || conflicts_of(example.summary.footprint, {timer}).empty()) continue;
+        const OrderedUnit unit = flows_.units_of(example.request).at(example.position);
+        result.impossible_races[fmt::format("{} with a timer of {}", flows_.name_of(unit), group)] =
+            {GapKind::uncompared_requests,
+             "that timer reads and then overwrites data that the request changes",
+             "Lockstep cannot direct a timer, so check that data with an [[invariant]]."};
+      }
+    }
   }
 
   /// Its requests may succeed only beside others, or only after a restart.
@@ -133,8 +157,8 @@ class Recorder {
       };
       if (evidence.kind == LoadEvidence::Kind::written && evidence.has_succeeded &&
           std::ranges::none_of(result.examples, is_success))
-        result.missing_examples[flows_.name_of(flows_.request(load, 1))] =
-            "its load never succeeds if the requests run one after the other";
+        note_missing_example(flows_.request(load, 1),
+                             "its load never succeeds if the requests run one after the other");
     }
   }
 
@@ -192,10 +216,9 @@ class Recorder {
     const Requests alone{request};
     const FlowHistory history = history_in(run(flows_.scenario_of(flows_.order_of(alone))), alone);
     for (std::size_t i = 0; !is_over() && i < history.flows[0].size(); ++i) {
-      const std::optional<Branch> branch = known_[{request.load, i}].add(
-          std::array{&history.flows[0][i]}, 0, BranchDetail::every_statement);
-      if (branch || request.id <= most_alike_ids_of_load)
-        result.examples.push_back({{}, request, i, history.flows[0][i]});
+      known_[{request.load, i}].add(std::array{&history.flows[0][i]}, 0,
+                                    BranchDetail::every_statement);
+      result.examples.push_back({{}, request, i, history.flows[0][i]});
     }
   }
 
@@ -246,7 +269,11 @@ class Recorder {
         const std::optional<Branch> branch = known_[{load, i}].add(
             alike[{load, requests[flow].id, i}], ranks[&history.flows[flow][i]],
             is_watched ? BranchDetail::every_statement : BranchDetail::only_decisions);
-        if (branch) add_example(history, {flow, i}, *branch, is_watched);
+        if (branch) {
+          add_example(history, {flow, i}, *branch, is_watched);
+        } else if (!is_watched) {
+          result.further_units.push_back({{}, requests[flow], i, history.flows[flow][i]});
+        }
       }
     }
   }
@@ -297,10 +324,8 @@ class Recorder {
     // example. A refusal that writes nothing is allowed in every race.
     const UnitSummary& unit = history.flows[place.flow][place.position];
     if (!branch.values.empty() || (!unit.has_succeeded && unit.changes.empty())) return;
-    const std::string name =
-        flows_.name_of(flows_.units_of(history.requests[place.flow]).at(place.position));
-    result.missing_examples[name] =
-        "it once took a branch that the same requests do not lead to again";
+    note_missing_example(flows_.units_of(history.requests[place.flow]).at(place.position),
+                         "it once took a branch that the same requests do not lead to again");
   }
 
   static std::shared_ptr<const Example> cause_of(const Example& example, const FlowSummary& last) {
@@ -318,6 +343,7 @@ class Recorder {
   std::unique_ptr<Experiments> batch_;
   std::set<std::string> written_;
   std::set<std::string> cookies_;
+  std::map<std::string, Footprint> timers_;
   std::map<std::pair<std::size_t, std::size_t>, KnownBranches> known_;  // by load and position
   bool may_start_again_ = true;
   bool has_found_late_work_ = false;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/gap.hpp"
 #include "harness/directed/data_comparison.hpp"
 #include "harness/directed/races/flows.hpp"
 #include "harness/directed/races/unit_summary.hpp"
@@ -31,6 +32,9 @@ struct Example {
 
 struct Recording {
   std::vector<Example> examples{};
+  /// The other units of the busy run, which take known branches with their own IDs. They have no
+  /// state.
+  std::vector<Example> further_units{};
   Background background{};
   std::set<std::string> ignored{};        // the objects that only the background changes
   std::set<std::string> minor_objects{};  // see minor_data.hpp
@@ -41,8 +45,8 @@ struct Recording {
   /// have done such work, with the loads that use its data, each of them included.
   std::map<std::size_t, std::set<std::size_t>> one_time_work{};
   bool has_compared_data = false;
-  /// By the name of a unit, why something that it does has no example.
-  std::map<std::string, std::string> missing_examples{};
+  /// By the name of a race, why it cannot be planned.
+  std::map<std::string, Gap> impossible_races{};
   std::string obstacle{};
   std::uint64_t experiments = 0;
   std::uint64_t units = 0;  // of those experiments

@@ -11,6 +11,7 @@
 #include "core/without_ids.hpp"
 #include "harness/directed/races/blind_cycles.hpp"
 #include "harness/directed/races/recording.hpp"
+#include "harness/directed/races/unit_effects.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -98,8 +99,19 @@ SerialOrders SerialOrders::for_runs(Experiments& runs) const {
   return copy;
 }
 
+SerialOrders SerialOrders::without_accepted() const {
+  SerialOrders copy = *this;
+  copy.filter_ = DataFilter();
+  copy.filter_.ignore(filter_.ignored());
+  return copy;
+}
+
+void SerialOrders::compare_stored_headers(const std::vector<Outcome>& serial_runs) {
+  for (const Outcome& serial : serial_runs) headers_.merge(stored_headers_in(serial));
+}
+
 Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& refused) const {
-  Data data = unit_log_of(outcome).data;
+  Data data = effects_of(outcome, headers_);
   std::erase_if(data, [&](const DataItem& item) {
     return item.object == responses_object && refused.contains(item.fields.at(request_field));
   });

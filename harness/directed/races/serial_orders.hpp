@@ -29,8 +29,13 @@ class SerialOrders {
   SerialOrders(DataFilter filter, Experiments& runs)
       : filter_(std::move(filter)), runs_(&runs), repeats_(&runs) {}
 
+  /// The same comparison, as if the user accepted nothing.
+  SerialOrders without_accepted() const;
   /// The same knowledge of what varies, and the same repeats, for runs that are made elsewhere.
   SerialOrders for_runs(Experiments& runs) const;
+
+  /// From now on, the response headers count in which these runs pass on a value of a store.
+  void compare_stored_headers(const std::vector<Outcome>& serial_runs);
 
   /// `race` has the same units as the interleaving, perhaps on other replicas. A cycle of reads and
   /// writes on a value that cannot be compared is a difference too.
@@ -68,6 +73,7 @@ class SerialOrders {
   Experiments* runs_;
   Experiments* repeats_;
   std::vector<std::string> counters_;  // the Redis keys that give IDs, as in Order::counters
+  std::set<std::string> headers_;
   std::set<std::string> not_compared_;
   bool does_delay_matter_ = false;
 };

@@ -20,6 +20,12 @@ std::ptrdiff_t write_count(const Footprint& footprint) {
   });
 }
 
+/// A unit that waits for its rival by polling repeats a read.
+std::ptrdiff_t use_count(const Footprint& footprint) {
+  return std::ranges::count_if(footprint.statements,
+                               [](const FootprintStatement& one) { return !one.uses.empty(); });
+}
+
 }  // namespace
 
 StopSearch::StopSearch(const Race& race, Experiments& runs, std::set<std::string>& single_threaded)
@@ -50,13 +56,14 @@ std::vector<Footprint> StopSearch::rivals_in(const Outcome& outcome,
 bool StopSearch::is_reaction(const Outcome& interleaved) const {
   for (std::size_t i = order_.compared_from; i < order_.units.size(); ++i) {
     const UnitRun& run = unit_log_of(interleaved).units[i];
-    const std::ptrdiff_t count = write_count(footprint_of(interleaved, i));
+    const Footprint own = footprint_of(interleaved, i);
     bool is_usual = false;
     for (const Outcome& serial : serial_runs_) {
       for (std::size_t j = order_.compared_from; j < order_.units.size(); ++j) {
         const UnitRun& other = unit_log_of(serial).units[j];
-        is_usual |= other.unit == run.unit && other.status == run.status &&
-                    write_count(footprint_of(serial, j)) == count;
+        if (other.unit != run.unit || other.status != run.status) continue;
+        const Footprint usual = footprint_of(serial, j);
+        is_usual |= write_count(usual) == write_count(own) && use_count(usual) >= use_count(own);
       }
     }
     if (!is_usual) return true;

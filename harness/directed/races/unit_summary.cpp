@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
@@ -18,6 +19,11 @@ bool changes_data(const Event& event, const Background& background) {
   return std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
     return takes_effect(access) && !background.objects.contains(without_ids(access.object));
   });
+}
+
+bool protects_its_data(const Event& read) {
+  return read.name == "WATCH" || read.isolation >= Isolation::repeatable_read ||
+         std::ranges::count(read.locks, LockOperation::Kind::acquire, &LockOperation::kind) > 0;
 }
 
 /// A key with a random name has another shape each time, so only its fixed beginning counts.
@@ -68,6 +74,35 @@ Background background_of(const Outcome& idle) {
     }
   }
   return background;
+}
+
+std::map<std::string, Footprint> data_rewritten_by_timers(const Outcome& outcome,
+                                                          const Background& background) {
+  const EventLog& log = *outcome.record.events;
+  std::set<std::size_t> of_units;
+  for (const UnitRun& run : log.units->units) of_units.insert(run.events.begin(), run.events.end());
+  std::map<std::string, Footprint> timers;
+  std::map<std::tuple<std::string, ThreadId, std::string>, const Event*> reads;  // the latest
+  for (const Event& event : log.events) {
+    if (!event.connection || !log.is_from_application(event) || event.sent < log.units->began ||
+        of_units.contains(event.index))
+      continue;
+    for (const DataAccess& access : event.accesses) {
+      const Event*& read = reads[{event.client, event.sender, access.object}];
+      const bool is_guarded = read == nullptr || read == &event || protects_its_data(*read);
+      const bool overwrites =
+          access.kind == DataAccess::Kind::overwrite || access.kind == DataAccess::Kind::remove;
+      if (!access.writes() && background.has(event) && (read == nullptr || read->name != "WATCH"))
+        read = &event;
+      if (!overwrites || is_guarded) continue;
+      Footprint& timer = timers[group_of_node(event.client)];
+      timer.log = outcome.record.events;
+      timer.statements.emplace_back().uses.push_back(
+          {DataUse::Kind::read, log.connections[*event.connection].store,
+           is_sql(event.protocol) ? in_lower_case(access.object) : access.object, &event, &access});
+    }
+  }
+  return timers;
 }
 
 std::set<std::string> written_objects(const Outcome& outcome, const Background& background) {

@@ -22,6 +22,10 @@ struct Background {
 
 /// `idle` is the run of an order without units.
 Background background_of(const Outcome& idle);
+/// For each group of programs, what its timers read and then overwrite in a later statement,
+/// without a row lock. A timer is no unit, so no request can be made to come in between.
+std::map<std::string, Footprint> data_rewritten_by_timers(const Outcome& outcome,
+                                                          const Background& background);
 /// The tables and keys, without IDs, that its units have written or tried to write.
 std::set<std::string> written_objects(const Outcome& outcome, const Background& background);
 /// How long after the end of a request the run's last change came that no unit has made.

@@ -37,11 +37,18 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
     outer_names_.pop_back();
     return !is_empty_ || add("{}");
   }
+  /// Without brackets, an element could move between two inner arrays unseen.
   bool start_array(std::size_t) override {
+    if (!array_names_.empty() && array_names_.back() == name_) add("[");
+    array_names_.push_back(name_);
     is_empty_ = true;
     return true;
   }
-  bool end_array() override { return !is_empty_ || add("[]"); }
+  bool end_array() override {
+    array_names_.pop_back();
+    if (!array_names_.empty() && array_names_.back() == name_) return add("]");
+    return !is_empty_ || add("[]");
+  }
   bool parse_error(std::size_t, const std::string&, const nlohmann::json::exception&) override {
     return false;
   }
@@ -57,7 +64,8 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
 
   std::string name_;
   std::vector<std::string> outer_names_;
-  bool is_empty_ = false;  // The innermost object or array has no value yet.
+  std::vector<std::string> array_names_;  // of those that are open
+  bool is_empty_ = false;                 // The innermost object or array has no value yet.
 };
 
 }  // namespace

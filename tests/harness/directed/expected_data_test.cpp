@@ -161,7 +161,7 @@ TEST(DataFields, AnEmptyObjectOrArrayIsAValue) {
   deployment::add_data_field(item, "team",
                              R"({"ann": {}, "bob": {"roles": []}, "all": [[1], []]})");
   EXPECT_THAT(item.fields,
-              ElementsAre(testing::Pair("team.all", "1 []"), testing::Pair("team.ann", "{}"),
+              ElementsAre(testing::Pair("team.all", "[ 1 ] [ ]"), testing::Pair("team.ann", "{}"),
                           testing::Pair("team.bob.roles", "[]")));
 }
 

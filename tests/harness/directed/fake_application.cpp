@@ -75,7 +75,8 @@ class FakeRun {
                              .has_succeeded = succeeded_ > 0,
                              .has_overlapped = true,
                              .group = "app",
-                             .senders = app_.senders});
+                             .senders = app_.senders,
+                             .differs_by_request = app_.differs_by_request});
       if (app_.recorded.empty()) continue;
       log_->loads.back().name = app_.recorded.at(load - 1);
       log_->loads.back().kind = LoadEvidence::Kind::recorded;
@@ -250,9 +251,9 @@ void FakeRequest::set(const std::string& key, std::int64_t value) {
   run_.data_[key] = value;
 }
 
-std::int64_t FakeRequest::increment(const std::string& key) {
-  run_.access(unit_, "INCR", DataAccess::Kind::adjust, key);
-  return ++run_.data_[key];
+std::int64_t FakeRequest::increment(const std::string& key, std::int64_t amount) {
+  run_.access(unit_, amount == 1 ? "INCR" : "INCRBY", DataAccess::Kind::adjust, key);
+  return run_.data_[key] += amount;
 }
 
 void FakeRequest::increment_with_timestamp(const std::string& key) {

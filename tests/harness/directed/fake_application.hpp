@@ -36,7 +36,7 @@ class FakeRequest {
 
   std::int64_t get(const std::string& key);
   void set(const std::string& key, std::int64_t value);
-  std::int64_t increment(const std::string& key);
+  std::int64_t increment(const std::string& key, std::int64_t amount = 1);
   /// Like `UPDATE key SET value = value + 1, updated = '...'`, which an ORM sends.
   void increment_with_timestamp(const std::string& key);
   /// Returns false if the key has another value than `expected`.
@@ -76,6 +76,7 @@ class FakeApplication final : public directed::Experiments {
   std::size_t senders = 2;    // of each load
   bool has_threads = false;   // A replica serves a rival while another request is stopped.
   bool has_batches = false;   // in which the handler keeps its memory
+  bool differs_by_request = false;
   FakeData prepared{};
   std::set<std::string> unwatched_keys{};  // whose changes are missing in the data of a run
   std::vector<std::string> recorded{};     // If it has the names of the loads, those are recorded.

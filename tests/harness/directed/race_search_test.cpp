@@ -462,6 +462,41 @@ TEST(RacePlan, ARareBranchMeetsTheOtherEndpoints) {
   EXPECT_THAT(entries_of(compare(app)), testing::Contains("credit in POST /1 with POST /2"));
 }
 
+TEST(RacePlan, TwoRequestsMeetIfOnlyTheirNumbersLeadToOneKey) {
+  FakeApplication app([](FakeRequest& request) {
+    request.add_one("shard:" + std::to_string(request.number() % 4));
+    return 200;
+  });
+  app.differs_by_request = true;
+  app.invariant = [](tests::FakeData data, std::int64_t succeeded) {
+    return data["shard:0"] + data["shard:1"] + data["shard:2"] + data["shard:3"] == succeeded;
+  };
+  EXPECT_EQ(compare(app, {.compares_data = false}).findings.size(), 1U);
+}
+
+TEST(RacePlan, ARequestIsAlsoRacedAfterTheLoadsThatGiveItWork) {
+  FakeApplication app([](FakeRequest& request) {
+    if (request.load() == 2) return request.increment("sales") > 0 ? 200 : 500;
+    const std::int64_t sales = request.get("sales");
+    request.increment("paid", sales - request.get("paid"));
+    return 200;
+  });
+  app.loads = 2;
+  app.requests = 2;
+  EXPECT_THAT(entries_of(compare(app)), testing::Contains("paid in POST /1 with itself"));
+}
+
+TEST(RacePlan, ARequestThatIsAlwaysRefusedMayGetThroughInARace) {
+  FakeApplication app([](FakeRequest& request) {
+    if (request.load() == 1) return request.get("state") == 1 ? 200 : 404;
+    for (const int state : {1, 2}) request.set("state", state);
+    return 200;
+  });
+  app.loads = 2;
+  EXPECT_THAT(entries_of(compare(app)),
+              testing::Contains("responses.status in POST /1 with POST /2"));
+}
+
 TEST(RacePlan, ARecordedPageWithOneReadSeesAHalfDoneWrite) {
   FakeApplication app([](FakeRequest& request) {
     if (request.load() == 1) return request.get("state") == 1 ? 500 : 200;
@@ -534,6 +569,18 @@ TEST(BlindValues, ACycleThroughTwoSuchValuesIsAFinding) {
   app.loads = 2;
   app.has_batches = true;
   EXPECT_THAT(entries_of(compare(app)), ElementsAre("a, b in POST /1 with POST /2"));
+}
+
+TEST(BlindValues, AReadThatIsRepeatedWithoutAConflictStillCounts) {
+  EXPECT_THAT(differing_objects(compare([](FakeRequest& request) {
+                const std::int64_t old = request.get("sum");
+                if (!request.lock("lock", 10s)) return 409;
+                request.get("sum");
+                request.set("sum", old + random_amount(request));
+                request.unlock("lock");
+                return 200;
+              })),
+              ElementsAre("sum"));
 }
 
 TEST(BlindValues, ARetryAfterAConflictIsNoCycle) {

@@ -1,0 +1,127 @@
+#include "harness/directed/races/unit_effects.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <span>
+
+#include "core/without_ids.hpp"
+#include "harness/directed/orders.hpp"
+#include "harness/directed/races/footprint.hpp"
+
+namespace lockstep::directed {
+namespace {
+
+std::span<const UnitRun> units_from_comparison_on(const Outcome& outcome) {
+  const std::span all(unit_log_of(outcome).units);
+  return all.subspan(std::min(order_in(outcome.scenario).compared_from, all.size()));
+}
+
+/// Of the unit's first response.
+std::span<const Field> headers_of(const UnitRun& run, const EventLog& log) {
+  const auto request = std::ranges::find_if(log.events, [&](const Event& one) {
+    return one.sent >= run.from && one.protocol == Protocol::http && !log.is_from_application(one);
+  });
+  if (run.unit.is_job() || request == log.events.end()) return {};
+  return request->result.headers;
+}
+
+/// An entity tag has quotation marks, and a weak one also the prefix W/.
+std::string_view without_quotes(std::string_view text) {
+  if (text.starts_with("W/\"")) text.remove_prefix(2);
+  return text.size() > 1 && text.starts_with('"') && text.ends_with('"')
+             ? text.substr(1, text.size() - 2)
+             : text;
+}
+
+void add_texts(const std::vector<Datum>& data, std::set<std::string_view>& texts) {
+  for (const Datum& datum : data) {
+    texts.insert(without_quotes(datum.bytes));
+    add_texts(datum.items, texts);
+  }
+}
+
+void mark_last_replacements(Data& data) {
+  std::set<std::pair<std::string, std::string>> replaced;
+  for (DataItem& item : data | std::views::reverse) {
+    const auto call = item.fields.find("call");
+    const std::size_t space =
+        call == item.fields.end() ? std::string::npos : call->second.find(' ');
+    if (space != std::string::npos && replaces_resource(call->second.substr(0, space)))
+      item.fields["last"] =
+          replaced.emplace(item.object, call->second.substr(space)).second ? "yes" : "no";
+  }
+}
+
+DataItem message_item(const Event& event, const std::string& channel) {
+  std::string message = event.protocol == Protocol::redis ? "" : event.statement;
+  for (const Datum& word : event.parameters) message += (message.empty() ? "" : " ") + word.bytes;
+  return {without_ids(channel), {{"message", message}}};
+}
+
+}  // namespace
+
+bool replaces_resource(std::string_view method) {
+  return method == "PUT" || method == "PATCH" || method == "DELETE";
+}
+
+std::string channel_of(const Event& event) {
+  if (event.protocol == Protocol::redis) {
+    const bool publishes = event.name == "PUBLISH" || event.name == "SPUBLISH";
+    return publishes && !event.parameters.empty() ? event.parameters.front().bytes : "";
+  }
+  const bool notifies = event.protocol == Protocol::postgres &&
+                        (event.name == "NOTIFY" ||
+                         in_lower_case(event.statement).find("pg_notify") != std::string::npos);
+  return notifies ? "notifications" : "";
+}
+
+std::set<std::string> stored_headers_in(const Outcome& outcome) {
+  std::set<std::string> names;
+  for (const UnitRun& run : units_from_comparison_on(outcome)) {
+    const EventLog& log = *outcome.record.events;
+    std::set<std::string_view> stored;
+    for (const std::size_t index : run.events) {
+      const Event& event = log.events[index];
+      if (!is_data_store(event.protocol)) continue;
+      add_texts(event.parameters, stored);
+      for (const std::vector<Datum>& row : event.result.rows) add_texts(row, stored);
+      for (const DataAccess& access : event.accesses) {
+        for (const Field& field : access.values) stored.insert(without_quotes(field.value.bytes));
+      }
+    }
+    for (const Field& header : headers_of(run, log)) {
+      if (!header.value.bytes.empty() && stored.contains(without_quotes(header.value.bytes)))
+        names.insert(header.name);
+    }
+  }
+  names.erase("content-length");
+  return names;
+}
+
+Data effects_of(const Outcome& outcome, const std::set<std::string>& headers) {
+  Data data = unit_log_of(outcome).data;
+  mark_last_replacements(data);
+  for (const UnitRun& run : units_from_comparison_on(outcome)) {
+    const EventLog& log = *outcome.record.events;
+    for (const std::size_t index : run.events) {
+      const Event& event = log.events[index];
+      const std::string channel = channel_of(event);
+      const bool is_undone = event.transaction != event.index && !event.committed_by;
+      if (!channel.empty() && event.result.is_ok() && !(event.transaction && is_undone))
+        data.push_back(message_item(event, channel));
+    }
+    if (headers.empty()) continue;
+    const auto response = std::ranges::find_if(data, [&](const DataItem& item) {
+      return item.object == responses_object &&
+             item.fields.at(request_field) == request_label(run.unit);
+    });
+    for (const Field& header : headers_of(run, log)) {
+      if (response != data.end() && headers.contains(header.name))
+        response->fields["header." + header.name] = header.value.bytes;
+    }
+  }
+  return data;
+}
+
+}  // namespace lockstep::directed
