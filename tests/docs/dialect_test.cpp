@@ -42,8 +42,8 @@ TEST_F(PlainEnglish, AReplacedTermIsReported) {
 TEST_F(PlainEnglish, TheManualUsesStandardTerms) {
   // A JSON field and a JSON value have these names, which must stay for compatibility.
   const char* without_json_names = R"( | grep -vE '[`".](judged|stands still)[`"]')";
-  for (const std::string path :
-       {"README.md", "CONTRIBUTING.md", "docs", "bench", "tools/packaging", "sdk/templates"}) {
+  for (const std::string path : {"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "bench",
+                                 "tools/packaging", "sdk/templates"}) {
     const std::string files = "'" LOCKSTEP_SOURCE_DIR "/" + path + "'" + without_json_names;
     EXPECT_EQ(matches_in("-r --include='*.md' --include='*.schema.json' " + files), "");
   }

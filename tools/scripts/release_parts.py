@@ -72,7 +72,8 @@ CPP = ["*.[ch]", "*.[ch]pp", "*.proto", "*.cmake", "*CMakeLists.txt", *BUILD,
        *scripts("lint.sh", "tidy.py", "include_graph.py")]
 # The architecture tests read every source file, and check the pages that it cites.
 EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs formats playground"),
-              *directories("programs reports tests tools"), "README.md", "CONTRIBUTING.md"]
+              *directories("programs reports tests tools"), "README.md", "CHANGELOG.md",
+              "CONTRIBUTING.md"]
 
 MODEL_LABELS = """core sim nemesis workloads backends checker formats reports harness assess
 directed campaign fuzz redis_conformance help sdk"""
