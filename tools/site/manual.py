@@ -11,7 +11,7 @@ from links import Page, link_errors, target_of
 HOME = "README.md"
 INDEX = "docs/README.md"
 BENCHMARKS = [f"bench/{page}.md" for page in "README results costs scoreboard clusters".split()]
-OUTSIDE_DOCS = [HOME, "CONTRIBUTING.md", *BENCHMARKS, "tools/packaging/README.md"]
+OUTSIDE_DOCS = [HOME, "CHANGELOG.md", "CONTRIBUTING.md", *BENCHMARKS, "tools/packaging/README.md"]
 
 # The `nav` setting of MkDocs: a page, a page with a title, or a section.
 Navigation = list["str | dict[str, str | Navigation]"]
