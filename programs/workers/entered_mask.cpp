@@ -98,7 +98,8 @@ class EnteredMask::Builder {
  public:
   Builder(EnteredMask& mask, WordSet public_words)
       : mask_(mask), public_words_(std::move(public_words)) {
-    public_words_.insert({"true", "false", "null", "on"});
+    // The compared data has "now" in its mark for the current time.
+    public_words_.insert({"true", "false", "null", "on", "now"});
   }
 
   /// Whole values come first, so that they get their own labels if they are parts of others too.

@@ -4,7 +4,6 @@
 
 #include <ranges>
 
-#include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/recorded/linking.hpp"
 #include "programs/deployment/recorded/request_values.hpp"
 #include "programs/deployment/text.hpp"
@@ -55,6 +54,14 @@ bool selects_operation(const FieldUse& field, const ReplayedRequests& replayed) 
   });
 }
 
+/// Every report shows an endpoint's name, and the passwords of two users lead to different writes
+/// too. So only a field that is known to be harmless counts.
+bool may_name_operation(const std::string& field) {
+  return deployment::is_any_of(deployment::in_upper_case(deployment::stripped(field, "_")),
+                               {"METHOD", "ACTION", "ACT", "OP", "OPERATION", "OPERATIONNAME",
+                                "COMMAND", "CMD", "PROCEDURE", "TYPE", "TASK", "DO", "INTENT"});
+}
+
 /// JSON-RPC has all its operations on one path, and so does ?action=save.
 void name_operations(RecordedRequests& requests, const ReplayedRequests& replayed) {
   using Part = deployment::RequestValue::Part;
@@ -65,7 +72,7 @@ void name_operations(RecordedRequests& requests, const ReplayedRequests& replaye
       FieldUse& field = fields[requests[i].name][value.name];
       field.values.try_emplace(i, value.value);
       field.is_data |=
-          !deployment::is_identifier(value.value) || deployment::may_be_secret(value.name) ||
+          !deployment::is_identifier(value.value) || !may_name_operation(value.name) ||
           (replayed[i].summary.has_succeeded && replayed[i].literals.contains(value.value));
     }
   }

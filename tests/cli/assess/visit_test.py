@@ -70,6 +70,12 @@ class Recording(unittest.TestCase):
             self.result("lockstep-findings", HAR_A_BODY=bodies[0], HAR_B_BODY=bodies[1])["status"],
             "pass")
 
+    def test_the_passwords_of_two_users_do_not_name_operations(self):
+        self.record(*(entry("/login", body, kind="application/x-www-form-urlencoded")
+                      for body in ("user=ann&wort=geheim", "user=bob&wort=parole")))
+        endpoints = self.result("--findings", "none")["coverage"]["endpoints"]
+        self.assertEqual([one["endpoint"] for one in endpoints], ["POST /login"])
+
     def test_a_script_that_writes_and_a_write_without_a_response_are_raced(self):
         for one in entry("/count/pixel.js"), entry("/count", "a", status=0):
             self.record(one)

@@ -6,6 +6,7 @@
 
 #include <fstream>
 
+#include "core/unit_log.hpp"
 #include "core/without_ids.hpp"
 #include "formats/text/base64.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
@@ -170,6 +171,12 @@ TEST(EnteredMask, LeavesNamesTimesAndLongerWordsAlone) {
   EXPECT_EQ(mask.in_text(harmless), harmless);
   EXPECT_EQ(mask.in_text("SET title = 2027", {"title"}), "SET title = hiddenPin0");
   EXPECT_EQ(mask.in_key("title:title"), "title:hiddenSort");
+}
+
+TEST(EnteredMask, LeavesTheMarkOfTheCurrentTimeAlone) {
+  const workers::EnteredMask mask({{"HAR_WHEN", "now"}, {"HAR_TAG", "red"}}, {});
+  EXPECT_EQ(mask.in_text(std::string(current_time) + " red"),
+            std::string(current_time) + " hiddenTag");
 }
 
 TEST(EnteredMask, GivesValuesWithOneNameDifferentLabels) {

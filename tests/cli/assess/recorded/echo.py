@@ -25,7 +25,9 @@ class Handler(BaseHTTPRequestHandler):
         if self.path.startswith("/count"):
             key = f"tries:{secret}"
             store.set(key, int(store.get(key) or 0) + 1)
-        if secret:
+        if self.path == "/login":
+            store.set("session:" + re.search(r"user=(\w+)", body.decode())[1], 1)
+        elif secret:
             store.sadd("words", secret)
         self.send_response(200)
         self.end_headers()
