@@ -39,10 +39,26 @@ def handle(n):
   r.xreadgroup('g', 'c', {'jobs': '>'}, count=1))py");
   EXPECT_THAT(text_of_changes(run(with_requests({1}))),
               AllOf(HasSubstr("songs + key=songs position=2 value=a"),
-                    testing::ContainsRegex("pass \\+ expires=4100000000[45]"),
+                    HasSubstr("pass + expires=4100000000500"),
                     HasSubstr("jobs + group=g key=jobs undelivered=1"),
                     HasSubstr("jobs + group=g key=jobs pending=n 1")));
   EXPECT_TRUE(is_batch_trusted({{1}, {2, 1}}));
+}
+
+TEST_F(UnseenWrites, SLOW_ALostExtensionOfATtlIsARiskButSlidingAndFixedExpiriesPass) {
+  const auto exit_code_with = [this](const std::string& statements) {
+    const std::string target = deploy("cache = \"redis\"\n", web_server(R"py(
+call('SET', 'session', 1, 'EX', 1800); call('SET', 'plan', 1, 'EX', 86400)
+def handle(n):
+  call('EXPIRE', 'session', 1800); call('INCR', 'calls'); call('EXPIREAT', 'calls', 4000000000)
+  )py" + statements),
+                                      "ready.port = 8000\n[[load]]\npost = \"/{n}\"\n");
+    return lockstep_with({"test", target, "--serializable", "--faults", "none", "-j1"}).code;
+  };
+  EXPECT_EQ(exit_code_with("call('EXPIRE', 'plan', 86400); call('RPUSH', 'jobs', n)"),
+            ExitCode::met);
+  EXPECT_EQ(exit_code_with("call('EXPIRE', 'plan', int(call('TTL', 'plan')) + 3600)"),
+            ExitCode::violation);
 }
 
 TEST_F(UnseenWrites, AKeyThatNoRequestNamesIsComparedInFreshRuns) {
@@ -75,6 +91,8 @@ END $$;)sql",
             HasSubstr("stock + (schema)=old n=9"), HasSubstr("total - sum=1"),
             HasSubstr("total + sum=6"), HasSubstr("large_objects + content=scan")));
   EXPECT_THAT(directed::unit_log_of(outcome).unwatched, IsEmpty());
+  // Otherwise a write to it would seem to be missing, because its rows are in `usage_5`.
+  EXPECT_TRUE(directed::unit_log_of(outcome).schema->tables_with_triggers.contains("usage"));
 }
 
 TEST_F(UnseenWrites, ATableThatIsRewrittenOrDroppedIsUnwatchedWhateverItsSize) {

@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char* tables_query = R"sql(
 SELECT c.oid, format('%s.%I', relnamespace::regnamespace, relname), relname, relkind IN ('v', 'm'),
-  relhasrules OR relhassubclass
+  relhasrules OR relhassubclass OR relkind = 'p'
     OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal
       AND tgname NOT IN ('lockstep_data', 'lockstep_truncate')),
   (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute a WHERE attrelid = c.oid

@@ -147,7 +147,8 @@ std::vector<Words> reading_commands(const KeyName& key, const KeyState& state) {
     commands.emplace_back(split_at(type_of(state)->read, ' '))[1] = key.name;
   if (needs_dump(state)) commands.push_back({"DUMP", key.name});
   if (state.type == "stream") commands.push_back({"XINFO", "GROUPS", key.name});
-  if (state.ttl_ms >= 0) commands.insert(commands.end(), {{"PTTL", key.name}, {"TIME"}});
+  if (state.ttl_ms >= 0)
+    commands.insert(commands.end(), {{"PTTL", key.name}, {"TIME"}, {"PTTL", key.name}, {"TIME"}});
   return commands;
 }
 
@@ -165,9 +166,14 @@ Words take_replies(std::span<const Datum> replies, KeyState& state) {
     for (const Datum& group : (++reply)->items) state.groups.push_back(group_in(group, ids));
   }
   if (state.ttl_ms >= 0) {
-    state.ttl_ms = number_in<std::int64_t>((++reply)->bytes).value_or(-1);
+    // A sum is too high if a millisecond ends between its two commands, which cannot happen twice.
+    const std::int64_t first_ttl = number_in<std::int64_t>(reply[1].bytes).value_or(-1);
+    state.ttl_ms = number_in<std::int64_t>(reply[3].bytes).value_or(-1);
     has_expired |= state.ttl_ms == -2;
-    if (state.ttl_ms >= 0) state.expiry_ms = milliseconds_in(*++reply) + state.ttl_ms;
+    if (state.ttl_ms >= 0) {
+      state.expiry_ms =
+          std::min(milliseconds_in(reply[2]) + first_ttl, milliseconds_in(reply[4]) + state.ttl_ms);
+    }
   }
   if (has_expired) state = {};  // since its type was read
   return ids;
