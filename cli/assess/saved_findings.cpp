@@ -81,6 +81,11 @@ Kinship kinship_of_scenarios(const Scenario& saved, const Scenario& today) {
 
 Kinship kinship_of_finding(const TestJob& job, const std::string& path, const FindingNotes& notes,
                            const Checked<SavedRun>& run) {
+  const Scenario& base = job.options.base;
+  // A project may fix its bug by choosing another lock, to which the saved run does not apply.
+  if (run && run->scenario.lock != base.lock &&
+      !(reports::uses_real_programs(run->scenario) && reports::uses_real_programs(base)))
+    return Kinship::other;
   const std::string project = project_of_finding(path);
   std::error_code absent;
   if (!project.empty() && fs::equivalent(project, job.project, absent))
@@ -88,8 +93,7 @@ Kinship kinship_of_finding(const TestJob& job, const std::string& path, const Fi
   if (!project.empty() && (!run || !job.project.empty())) return Kinship::other;
   // If its lockstep.toml is gone, no other test would try it.
   if (project.empty() && !notes.project.empty()) return Kinship::same;
-  return run ? kinship_of_scenarios(run->scenario, job.options.base)
-             : kinship_by_target(job, notes.target);
+  return run ? kinship_of_scenarios(run->scenario, base) : kinship_by_target(job, notes.target);
 }
 
 /// Whether an option such as --lease or --env may have fixed the finding.
@@ -156,7 +160,7 @@ Checked<void> add_loaded_finding(TestJob& job, const std::string& path, FindingN
 void add_unusable_finding(TestJob& job, const std::string& path, const std::string& why) {
   job.findings_without_run.obstruct(
       {LedgerKey::Kind::saved_finding, path},
-      {GapKind::unchecked_saved_run, fmt::format("it cannot be used ({})", why),
+      {GapKind::unchecked_saved_run, "of this problem: " + why,
        "Restore its files from version control. If it no longer applies, delete its directory."});
 }
 

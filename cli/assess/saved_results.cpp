@@ -7,6 +7,7 @@
 
 #include "cli/assess/acceptance.hpp"
 #include "cli/assess/dependency_versions.hpp"
+#include "cli/assess/race_test.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/assess/ledger_gaps.hpp"
 #include "reports/wording/plain.hpp"
@@ -55,13 +56,15 @@ bool is_accepted_finding(const SavedRunOfTest& saved, const TestJob& job) {
 }
 
 /// An entry on the command line may cover the race in other words than the finding has.
-bool may_pass_by_acceptance(const reports::SavedFindingResult& result, const TestJob& job) {
-  return result.text.ends_with(reports::apart_from_accepted_data) && !job.request.accepted.empty();
+bool may_pass_by_acceptance(const SavedRunOfTest& saved, const TestJob& job) {
+  const auto accepts_data = [](const std::string& id) { return !accepted_data_in(id).empty(); };
+  return saved.notes.id == not_serializable_risk &&
+         std::ranges::any_of(job.request.accepted, accepts_data);
 }
 
 Gap gap_of_lapse(const SavedRunOfTest& saved, const TestJob& job) {
   return {GapKind::unchecked_saved_run,
-          "its failure did not recur, although none of the project's files has changed" +
+          "the failure did not recur, although none of the project's files has changed" +
               versions_since(saved, job),
           "The bug is probably still there. Test with the versions that saved the finding, or "
           "search again with --runs 1000. If you fixed it outside the project, delete the "
@@ -69,7 +72,7 @@ Gap gap_of_lapse(const SavedRunOfTest& saved, const TestJob& job) {
 }
 
 Gap gap_of_missing_result() {
-  return {GapKind::unchecked_saved_run, "its run had no result",
+  return {GapKind::unchecked_saved_run, "the saved run had no result",
           "Remove the other reasons for UNKNOWN, or raise --budget. If the finding no longer "
           "applies, delete its directory."};
 }
@@ -82,7 +85,7 @@ void settle_saved_finding(const SavedRunOfTest& saved, reports::SavedFindingResu
   if (status == SavedStatus::fails) return ledger.settle(key, LedgerStatus::violated);
   if (status == SavedStatus::not_tried) return ledger.obstruct(key, gap_of_missing_result());
   if (saved.is_unchanged) {
-    if (may_pass_by_acceptance(result, job)) return ledger.settle(key, LedgerStatus::excused);
+    if (may_pass_by_acceptance(saved, job)) return ledger.settle(key, LedgerStatus::excused);
     // No report may call it fixed.
     if (status == SavedStatus::passes) result.result = SavedStatus::not_tried;
     result.text = "did not fail again, although none of the project's files has changed";
