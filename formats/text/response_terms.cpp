@@ -143,6 +143,8 @@ std::vector<TextChunk> chunks_of_fields(const std::map<std::string, std::string>
   for (const auto& field : fields) {
     std::string name = field.first;
     std::string value = field.second;
+    // An empty body has no field, and "{}" says no more than that.
+    if (name == "body" && (value == "{}" || value == "[]")) continue;
     std::ranges::replace(name, '.', ' ');
     if (name == "location") {
       const std::size_t host = value.find("://");

@@ -24,6 +24,11 @@ bool matches_body(const std::string& recorded, const ReplayedResponse& now,
 
 using BodyPairs = std::vector<std::pair<std::string, std::string>>;
 
+TEST(ReplayedResponse, AnEmptyObjectSaysNoMoreThanAnEmptyBody) {
+  EXPECT_EQ(terms_in("{}"), terms_of_response({}));
+  EXPECT_NE(terms_in("{}", "body.errors"), terms_of_response({}));
+}
+
 TEST(ReplayedResponse, AnErrorIsNoticedInEachFormatAndRole) {
   const std::string menu = "<nav>Home Shop Cart Orders Account Help Contact Log in</nav>";
   const BodyPairs pairs{
