@@ -195,6 +195,10 @@ bool OpFieldParser::read_time(std::int64_t unit, std::string_view text, Op& op) 
 }
 
 void OpFieldParser::read_process(std::string_view text, Op& op, ProcessNames& processes) {
+  // A spreadsheet writes the process 7 as 7.0.
+  if (has_placeholders_ && text.ends_with(".0") &&
+      text.find_first_not_of("0123456789") == text.size() - 2 && text.size() > 2)
+    text.remove_suffix(2);
   // Only a number's plain spelling is that number: "01" and "1" may be two clients.
   if (std::int64_t number = 0; read_number(text, number) && std::to_string(number) == text) {
     op.process = number == nemesis_process ? number : processes.of(number);

@@ -13,10 +13,10 @@ constexpr auto rewordings = std::to_array<std::pair<const char*, const char*>>({
     {R"(a fault met a hold in (\d+))", "in $1, a fault occurred while the lock was held"},
     {R"( (\w+), RP0, (\d+ clients), drawn by (\w+); (faults: .*);)",
      ", $1 workload, $2, unfenced resource; $3 strategy; $4,"},
-    {"FAIL(.*)not promised by this lock", "WARN$1not guaranteed"},
+    {R"((FAIL.*) \(not promised by this lock\))", "$1"},
     {"(belief-exclusion: .*)\n(.*)the smallest(.*)",
      "two clients think they hold the lock\n$2smallest case$3\n    pattern: $1"},
-    {"sqlite holds", "sqlite contains"},
+    {"sqlite holds (.*)", "sqlite contains $1\nFAIL (exit 1)"},
     {"breaks as expected: (.*), at seed", "fails as expected: $1 at seed"},
     {"(PASS     gap: .*)", "$1\nPASS (exit 0): ..."},
 });

@@ -109,7 +109,7 @@ TEST_F(ExactNames, TheFieldsOfALogNameDifferentLocksAndOwners) {
   };
   for (const auto& [one, other] : similar_) {
     EXPECT_EQ(check_log(one, other, "ann", "bob"), ExitCode::met) << one;
-    EXPECT_EQ(check_log("job", "job", one, other), ExitCode::violation) << one;
+    EXPECT_EQ(check_log("orders", "orders", one, other), ExitCode::violation) << one;
   }
 }
 

@@ -20,8 +20,8 @@ constexpr std::pair<const char*, const char*> example_inputs[] = {
      "rm -f night.*; lockstep sweep redis-setpx -f pause -n 3 --no-shrink --expect violation "
      "--campaign night.sqlite"},
     {"shard-1",
-     "for i in 1 2 3; do lockstep sweep redis-setpx -f none -n 6 --shard $i/3 --campaign "
-     "shard-$i.sqlite; done"},
+     "for i in 1 2; do lockstep sweep redis-setpx -f none -n 6 --shard $i/2 --campaign "
+     "shard-$i.sqlite; done; lockstep sweep redis-setpx -f none -n 8 --campaign shard-3.sqlite"},
     {"lockstep ci", R"(echo '{"checks": [{"name": "a", "lock": "redlock",
                            "runs": 3, "expect": "safe"}]}' >lockstep.json)"},
 };

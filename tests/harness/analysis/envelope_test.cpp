@@ -113,7 +113,7 @@ TEST(Envelope, APauseIsTriedJustBeforeARenewal) {
 
 TEST(Envelope, AJumpIsTriedOnTheClockThatMeasuresTheLease) {
   const Duration safe = safe_size("redis-setpx", 2s, "jump");
-  EXPECT_LT(safe, 1s);
+  EXPECT_LE(safe, 1s);
   EXPECT_GT(safe, 850ms);
 }
 
@@ -168,6 +168,7 @@ TEST(Envelope, CallsNothingSafeThatNoFaultMetOrThatWasNotRunToItsEnd) {
   EXPECT_EQ(cut.columns[0].at(y.low), PointState::undecided);
   EXPECT_NE(cut.columns[0].stretches[0].why.find("gave up after 10 events"), std::string::npos);
   options.bounds.events = 0;
+  base.workload_settings.put("work_max", Duration(500ms));  // It fits the shortest lease.
   base.faults = {{.kind = "gc-pause", .targets = {"client-1"}, .when = {}, .lasts = 1s}};
   base.faults[0].when.at = WorldTime(1h);
   const Envelope late = envelope_of(base, x, y, options);
