@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "cli/assess/recorded/request_choice.hpp"
 #include "core/program_settings.hpp"
 #include "programs/deployment/config/openapi.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -48,6 +49,12 @@ void add_unfaulted(const std::vector<LoadEvidence>& loads, const directed::RaceR
   }
 }
 
+Gap gap_of_lost_writes() {
+  return {GapKind::untested_request, "the same writes did not occur in the search for races",
+          "The programs may keep data in memory. Write a [[load]] that makes those writes (see "
+          "docs/load.md), and list the endpoint in the recorded load's `skip`."};
+}
+
 /// Nothing if the search has raced the request's case. Each of its overlaps has an entry of its
 /// own, so another shard or a refusal needs no more than to be in the plan.
 std::optional<Gap> obstacle_in_search(const AwaitedRequest& request,
@@ -78,9 +85,7 @@ std::optional<Gap> obstacle_in_search(const AwaitedRequest& request,
     return Gap{GapKind::untested_request, "no overlap with the same endpoint had a result",
                "Fix the other problems that this report names, and test again."};
   }
-  return Gap{GapKind::untested_request, "the same writes did not occur in the search for races",
-             "The programs may keep data in memory. Write a [[load]] that makes those writes (see "
-             "docs/load.md), and list the endpoint in the recorded load's `skip`."};
+  return gap_of_lost_writes();
 }
 
 }  // namespace
@@ -105,6 +110,22 @@ void settle_requests(const RecordingNotes& notes, const directed::RaceResult& ra
   }
 }
 
+void note_lost_writers(const RecordingNotes& notes, const deployment::Deployment& deployment,
+                       const directed::RaceResult& races, TestLedger& ledger) {
+  std::map<LedgerKey, bool> has_written;  // by any copy of the request
+  for (const deployment::Load& load : deployment.loads) {
+    if (load.recorded && load.recorded->is_raced)
+      has_written[ledger_key_of(*load.recorded, deployment)] |=
+          races.writing_loads.contains(load.recorded->number);
+  }
+  for (const AwaitedRequest& request : notes.awaited) {
+    const auto copies = has_written.find(request.key);
+    if (request.has_succeeded && request.has_changed_data && copies != has_written.end() &&
+        !copies->second)
+      ledger.obstruct(request.key, gap_of_lost_writes());
+  }
+}
+
 void report_endpoints(const TestJob& job, const assess::Findings& findings,
                       const directed::RaceResult& races, reports::TestReport& report) {
   const RecordingNotes& notes = job.recording;
@@ -114,6 +135,7 @@ void report_endpoints(const TestJob& job, const assess::Findings& findings,
   if (!runs_deployment(job.options.base) || job.has_only_saved_runs) return;
   const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
   if (!loaded || (notes.endpoints.empty() && (*loaded)->openapi.empty())) return;
+  note_lost_writers(notes, **loaded, races, report.ledger);
   reports::Endpoints& endpoints = report.endpoints = notes.endpoints;
   for (const LoadEvidence& load : findings.evidence.loads) {
     if (load.kind != LoadEvidence::Kind::written) continue;

@@ -4,6 +4,7 @@
 #include "cli/assess/test_job.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/directed/races/race_search.hpp"
+#include "programs/deployment/config/deployment.hpp"
 #include "reports/assess/test_report.hpp"
 
 namespace lockstep {
@@ -14,6 +15,11 @@ std::optional<Gap> problem_of_recording(const RecordingNotes& notes);
 /// Adds an entry for each recorded request. One that writes holds only if its endpoint was raced.
 void settle_requests(const RecordingNotes& notes, const directed::RaceResult& races, bool is_shard,
                      TestLedger& ledger);
+
+/// An endpoint counts as raced if any of its cases was. This objects to each case whose request has
+/// not written in the search. `deployment` has the chosen requests as its loads.
+void note_lost_writers(const RecordingNotes& notes, const deployment::Deployment& deployment,
+                       const directed::RaceResult& races, TestLedger& ledger);
 
 void report_endpoints(const TestJob& job, const assess::Findings& findings,
                       const directed::RaceResult& races, reports::TestReport& report);

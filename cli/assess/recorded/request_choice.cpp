@@ -31,16 +31,6 @@ constexpr std::size_t most_searches_for_case = 4;
 /// A client may have waited for work that goes on after a response.
 constexpr Duration patient_late_work = 1s;
 
-/// "POST /orders (request 12)", with its load if the test has several recordings.
-LedgerKey ledger_key_of(const RecordedRequest& request, const deployment::Deployment& deployment) {
-  bool has_several = false;
-  for (std::size_t i = 0; i < deployment.loads.size() && !deployment.loads[i].recorded; ++i)
-    has_several |= deployment.loads[i].source && i + 1 != request.recording;
-  return {LedgerKey::Kind::request,
-          fmt::format("{} (request {}{})", request.name, request.position,
-                      has_several ? fmt::format(" of load {}", request.recording) : "")};
-}
-
 /// Hundreds of static files need only one.
 std::string skip_pattern_of(const RecordedRequest& request, const ReplayedRequest& replayed) {
   const std::size_t slash = request.name.find('/', request.name.find('/') + 1);
@@ -349,6 +339,15 @@ class RequestChoice {
 };
 
 }  // namespace
+
+LedgerKey ledger_key_of(const RecordedRequest& request, const deployment::Deployment& deployment) {
+  bool has_several = false;
+  for (std::size_t i = 0; i < deployment.loads.size() && !deployment.loads[i].recorded; ++i)
+    has_several |= deployment.loads[i].source && i + 1 != request.recording;
+  return {LedgerKey::Kind::request,
+          fmt::format("{} (request {}{})", request.name, request.position,
+                      has_several ? fmt::format(" of load {}", request.recording) : "")};
+}
 
 void note_unreplayed(const RecordedRequests& all, const deployment::Deployment& deployment,
                      RecordingNotes& notes) {

@@ -9,6 +9,10 @@
 
 namespace lockstep {
 
+/// "POST /orders (request 12)", with its load if the test has several recordings.
+LedgerKey ledger_key_of(const deployment::RecordedRequest& request,
+                        const deployment::Deployment& deployment);
+
 /// Gives each request an entry as not tested.
 void note_unreplayed(const deployment::RecordedRequests& all,
                      const deployment::Deployment& deployment, RecordingNotes& notes);

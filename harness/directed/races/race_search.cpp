@@ -112,8 +112,9 @@ class RaceSearch {
                       .saved = std::vector<std::optional<Status>>(options_.saved.size())};
     for (const Example& example : recording.examples) {
       const OrderedUnit unit = flows_.units_of(example.request).at(example.position);
-      if (!unit.is_job() && example.summary.has_succeeded)
-        result.is_writer[flows_.endpoint_of(unit)] |= example.summary.footprint.writes();
+      if (unit.is_job() || !example.summary.has_succeeded) continue;
+      result.is_writer[flows_.endpoint_of(unit)] |= example.summary.footprint.writes();
+      if (example.summary.footprint.writes()) result.writing_loads.insert(unit.load);
     }
     return result;
   }

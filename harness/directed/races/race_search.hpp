@@ -52,7 +52,8 @@ struct RaceResult {
   /// For each request that has succeeded, by its name.
   std::map<std::string, bool> is_writer{};
   std::set<std::string> raced{};
-  std::vector<RaceFinding> findings{};  // with the most serious first
+  std::set<std::size_t> writing_loads{};  // the numbers of those that have succeeded and written
+  std::vector<RaceFinding> findings{};    // with the most serious first
   /// One for each saved scenario; nothing if another shard has it.
   std::vector<std::optional<Status>> saved{};
 };

@@ -144,5 +144,26 @@ TEST(RecordedLedger, AWriterHoldsOnlyIfItsEndpointWasRacedAsAWriter) {
   EXPECT_EQ(status(races), LedgerStatus::not_tested);
 }
 
+TEST(RecordedLedger, ACaseThatFailsInTheSearchDoesNotHoldWithTheRestOfItsEndpoint) {
+  deployment::Deployment chosen;
+  chosen.loads.emplace_back().source.emplace();
+  RecordingNotes notes;
+  for (const std::size_t position : {1U, 2U}) {
+    chosen.loads.emplace_back().recorded = deployment::RecordedRequest{
+        .number = position + 1, .recording = 1, .position = position, .name = "POST /pay"};
+    const LedgerKey key{LedgerKey::Kind::request, fmt::format("POST /pay (request {})", position)};
+    notes.awaited.push_back({key, "POST /pay", true, true});
+  }
+  const directed::RaceResult races{.experiments = 1,
+                                   .is_writer = {{"POST /pay", true}},
+                                   .raced = {"POST /pay"},
+                                   .writing_loads = {2}};
+  TestLedger ledger;
+  settle_requests(notes, races, false, ledger);
+  note_lost_writers(notes, chosen, races, ledger);
+  EXPECT_EQ(ledger.entries().at(notes.awaited[0].key).status(), LedgerStatus::held);
+  EXPECT_EQ(ledger.entries().at(notes.awaited[1].key).status(), LedgerStatus::not_tested);
+}
+
 }  // namespace
 }  // namespace lockstep
