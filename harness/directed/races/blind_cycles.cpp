@@ -10,6 +10,7 @@
 
 #include "core/without_ids.hpp"
 #include "harness/directed/orders.hpp"
+#include "harness/directed/races/footprint.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
@@ -83,12 +84,6 @@ bool commutes(const Event& event, const DataAccess& access, const std::string& c
 
 bool concern_same_value(const ValueUse& one, const ValueUse& other) {
   return reports::may_meet(one.touch, other.touch);
-}
-
-bool is_failed_write(const Event& event) {
-  return std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
-    return access.writes() && (!access.has_effect || !event.committed_by);
-  });
 }
 
 /// A unit that reads a value again after a write of its own has failed relies on the later read.

@@ -136,6 +136,8 @@ class FootprintReader {
     if (is_opaque) uses = {{UseKind::read, store}, {UseKind::write, store}};
     const bool lists_keys = event.name == "KEYS" || event.name == "SCAN" || event.name == "DBSIZE";
     if (event.protocol == Protocol::redis && lists_keys) uses.push_back({UseKind::read, store});
+    if (const std::string channel = channel_of(event); !channel.empty())
+      uses.push_back({UseKind::write, store + " channels", channel});
     for (const LockOperation& lock : event.locks) {
       if (lock.scope != LockOperation::Scope::key && event.accesses.empty())
         uses.push_back({UseKind::write, store + " locks", lock.is_identified ? lock.lock : ""});
@@ -204,6 +206,39 @@ bool Footprint::writes() const {
 
 Footprint footprint_of(const Outcome& outcome, std::size_t unit) {
   return FootprintReader(outcome, unit).read();
+}
+
+std::set<std::string> tables_with_refused_inserts(const std::vector<Footprint>& units) {
+  std::set<std::string> tables;
+  for (const Footprint& unit : units) {
+    for (const FootprintStatement& statement : unit.statements) {
+      for (const DataUse& use : statement.uses) {
+        if (use.access != nullptr && use.access->kind == DataAccess::Kind::create &&
+            use.event->result.is_error())
+          tables.insert(use.object);
+      }
+    }
+  }
+  return tables;
+}
+
+void let_inserts_conflict(const std::set<std::string>& tables, Footprint& unit) {
+  for (FootprintStatement& statement : unit.statements) {
+    for (DataUse& use : statement.uses) {
+      if (use.kind == UseKind::insert && tables.contains(use.object)) use.kind = UseKind::write;
+    }
+  }
+}
+
+bool is_failed_write(const Event& event) {
+  const auto has_failed = [&](const DataAccess& access) {
+    return access.writes() && (!access.has_effect || !event.committed_by);
+  };
+  const auto is_refused = [](const LockOperation& lock) {
+    return lock.kind == LockOperation::Kind::acquire && !lock.succeeded;
+  };
+  return event.result.is_error() || std::ranges::any_of(event.accesses, has_failed) ||
+         std::ranges::any_of(event.locks, is_refused);
 }
 
 std::vector<std::size_t> conflicts_of(const Footprint& unit, const std::vector<Footprint>& rivals,

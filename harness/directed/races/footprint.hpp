@@ -47,6 +47,13 @@ bool calls_routine(const Event& event, const SqlSchema& schema);
 /// A trigger, a view or a function may use data that no statement names, so they count widely.
 Footprint footprint_of(const Outcome& outcome, std::size_t unit);
 
+/// They have a unique constraint, so the order of their inserts matters.
+std::set<std::string> tables_with_refused_inserts(const std::vector<Footprint>& units);
+void let_inserts_conflict(const std::set<std::string>& tables, Footprint& unit);
+
+/// Whether a write has matched nothing or was rolled back, or a lock was refused.
+bool is_failed_write(const Event& event);
+
 enum class RowMatch : std::uint8_t { same_rows, any_rows };
 
 /// The statements of `unit` that cannot be swapped with those of the rivals. A stop before any

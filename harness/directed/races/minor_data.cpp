@@ -1,7 +1,9 @@
 #include "harness/directed/races/minor_data.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
+#include <ranges>
 
 #include "core/without_ids.hpp"
 #include "harness/directed/value_pattern.hpp"
@@ -121,20 +123,35 @@ std::set<std::string> mark_bookkeeping(std::vector<Example>& examples, const Flo
   return objects;
 }
 
-bool only_refreshes(const Outcome& alone) {
+std::optional<std::vector<std::int64_t>> refreshed_times_in(const Outcome& alone) {
   const UnitLog& log = unit_log_of(alone);
   std::set<std::string> overwritten;
   for (const std::size_t index : log.units.at(order_in(alone.scenario).compared_from).events) {
     for (const DataAccess& access : alone.record.events->events[index].accesses) {
       if (!access.writes() || access.kind == DataAccess::Kind::expire) continue;
       if (access.kind != DataAccess::Kind::overwrite || !overwritten.insert(access.object).second)
-        return false;
+        return std::nullopt;
     }
   }
-  Data data = log.data;
-  for (DataItem& item : data)
+  const std::optional<RunPeriod> period = period_of(alone);
+  const DataFilter filter({std::string(responses_object)});
+  Data data = filter.changes_in(log.data);
+  std::vector<std::int64_t> times;
+  for (DataItem& item : data) {
+    for (const std::string& value : std::views::values(item.fields)) {
+      const std::optional<TimeInText> time = is_time(value) ? time_at(value, 0) : std::nullopt;
+      if (time && period && item.count > 0 && time->value > period->from)
+        times.push_back((time->value - period->from) / 1s);
+    }
     std::erase_if(item.fields, [](const auto& field) { return is_time(field.second); });
-  return DataFilter({std::string(responses_object)}).changes_in(data).empty();
+  }
+  return filter.changes_in(data).empty() ? std::optional(times) : std::nullopt;
+}
+
+bool only_refresh_alike(const Example& one, const Example& other) {
+  const auto are_near = [](std::int64_t a, std::int64_t b) { return std::abs(a - b) <= 1; };
+  return one.refreshed_times && other.refreshed_times &&
+         std::ranges::equal(*one.refreshed_times, *other.refreshed_times, are_near);
 }
 
 }  // namespace lockstep::directed

@@ -23,7 +23,9 @@ std::set<std::string> sessions_in(const std::vector<Example>& examples,
 /// the objects to which they write more than a time.
 std::set<std::string> mark_bookkeeping(std::vector<Example>& examples, const Flows& flows);
 
-/// See Example::only_refreshes. It is about the first compared unit, which only jobs may follow.
-bool only_refreshes(const Outcome& alone);
+/// See Example::refreshed_times. It is about the first compared unit, which only jobs may follow.
+std::optional<std::vector<std::int64_t>> refreshed_times_in(const Outcome& alone);
+/// Whether both units only write back what they have read, with the same times.
+bool only_refresh_alike(const Example& one, const Example& other);
 
 }  // namespace lockstep::directed

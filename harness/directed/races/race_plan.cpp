@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "core/sorting.hpp"
+#include "harness/directed/races/minor_data.hpp"
 #include "harness/directed/races/shared_rows.hpp"
 
 namespace lockstep::directed {
@@ -294,15 +295,15 @@ class RacePlanner {
       add(order_for({*other, *other}), stops_between(*other, *other) / 2, true, true);
       add(order_for({first, *other}), stops_between(first, *other, RowMatch::any_rows), false);
     }
-    const Example* rival = nullptr;
-    for (const Example* other : branch) {
-      if (other->request.id != first.request.id &&
-          stops_between(first, *other) > (rival == nullptr ? 0 : stops_between(first, *rival)))
-        rival = other;
+    // An ID may be an argument, such as an amount, and then any two may be the wrong ones.
+    for (std::size_t b = 1; b < branch.size(); ++b) {
+      for (const Example* earlier : std::span(branch).first(b)) {
+        const std::size_t stops = stops_between(*earlier, *branch[b]);
+        if (earlier->request.id == branch[b]->request.id || stops == 0) continue;
+        shapes_.insert(shape_of(*earlier, *branch[b]));
+        add(order_for({*earlier, *branch[b]}), stops, false);
+      }
     }
-    if (rival == nullptr) return;
-    shapes_.insert(shape_of(first, *rival));
-    add(order_for({first, *rival}), stops_between(first, *rival), false);
   }
 
   /// Both run in the state before the cause, such as that with one free place.
@@ -335,15 +336,19 @@ class RacePlanner {
     return rival;
   }
 
-  /// Of the variants of two recorded requests, those that need the fewest earlier ones.
-  std::vector<Example> recorded_pair_of(const Variants& one, const Variants& other) const {
-    std::vector<Example> pair{*one.front(), *other.front()};
+  /// Of the variants of two recorded requests that use these rows, those that need the fewest
+  /// earlier requests.
+  std::vector<Example> recorded_pair_of(const Variants& one, const Variants& other,
+                                        RowMatch rows) const {
+    std::vector<Example> pair;
     for (const Example* a : one) {
       for (const Example* b : other) {
-        if (recorded_state_of({*a, *b}).size() < recorded_state_of(pair).size()) pair = {*a, *b};
+        if (weight_of_pair(*a, *b, rows) > 0 &&
+            (pair.empty() || recorded_state_of({*a, *b}).size() < recorded_state_of(pair).size()))
+          pair = {*a, *b};
       }
     }
-    if (!pair[1].summary.footprint.writes()) std::swap(pair[0], pair[1]);
+    if (!pair.empty() && !pair[1].summary.footprint.writes()) std::swap(pair[0], pair[1]);
     return pair;
   }
 
@@ -378,17 +383,22 @@ class RacePlanner {
     return first.writes() && second.writes() ? PairRank::two_writers : PairRank::with_reader;
   }
 
-  /// Two units that only write back what they have read leave nothing for each other to notice.
+  /// Generated IDs may differ between two examples on one object, and be equal on two objects. So
+  /// recorded requests meet both in their smallest state and where their rows are the same.
   void add_pair(const Variants& one, const Variants& other, bool is_rare) {
     if (weight_of_pair(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
-    const bool is_recorded =
-        flows_.is_recorded(one.front()->request) || flows_.is_recorded(other.front()->request);
-    const std::vector<Example> pair =
-        is_recorded ? recorded_pair_of(one, other) : written_pair_of(one, other);
+    if (!flows_.is_recorded(one.front()->request) && !flows_.is_recorded(other.front()->request))
+      return add_pair(written_pair_of(one, other), false, is_rare);
+    for (const RowMatch rows : {RowMatch::any_rows, RowMatch::same_rows})
+      add_pair(recorded_pair_of(one, other, rows), true, is_rare);
+  }
+
+  /// Two units that only write back what they have read leave nothing for each other to notice.
+  void add_pair(const std::vector<Example>& pair, bool is_recorded, bool is_rare) {
     if (pair.empty()) return;
     if (!is_recorded) shapes_.insert(shape_of(pair[0], pair[1]));
     const PairRank rank = rank_of(pair, is_rare);
-    if ((rank == PairRank::only_bookkeeping && pair[0].only_refreshes && pair[1].only_refreshes) ||
+    if ((rank == PairRank::only_bookkeeping && only_refresh_alike(pair[0], pair[1])) ||
         add(order_for(pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) == nullptr)
       return;
     PairRank& known = ranks_.try_emplace(last_name_, rank).first->second;

@@ -59,7 +59,7 @@ class RaceSearch {
   RaceSearch(const Outcome& busy, const RaceOptions& options, Experiments& fresh)
       : options_(options), fresh_(fresh), flows_(busy, options.longest_stop, fresh) {
     if (!options.has_only_saved)
-      recording = record_requests(flows_, unit_log_of(busy).requests, options.compares_data, fresh);
+      recording = record_requests(flows_, busy, options.compares_data, fresh);
     if (!recording.obstacle.empty()) recording.examples.clear();
     plan = plan_races(flows_, recording, options.saved, options.compares_data);
   }

@@ -50,7 +50,8 @@ class Recorder {
       : flows_(flows), compares_data_(compares_data), fresh_(fresh), batch_(fresh.start_batch()) {}
 
   /// Returns false if requests work for longer than the flows allow, which it has corrected.
-  bool record(Requests history, bool may_start_again) {
+  bool record(const Outcome& busy, bool may_start_again) {
+    Requests history = unit_log_of(busy).requests;
     may_start_again_ = may_start_again;
     take_tours();
     for (std::size_t load = 1; load <= flows_.loads().size(); ++load) {
@@ -65,6 +66,8 @@ class Recorder {
     if (!history.empty()) learn_from(history, false);
     note_loads_without_success();
     note_races_with_timers();
+    note_writes_of_busy_run(busy);
+    find_unique_tables();
     result.minor_objects = mark_bookkeeping(result.examples, flows_);
     result.minor_objects.merge(logs_in(result.examples, flows_));
     result.minor_objects.merge(sessions_in(result.examples, cookies_));
@@ -87,6 +90,7 @@ class Recorder {
       result.obstacle = "a command sends several requests at once, so it has no serial order";
     result.unread_stores.merge(unread_stores_of(outcome));
     add_cookies_of(outcome, cookies_);
+    changed_.merge(changed_objects(outcome));
     return outcome;
   }
 
@@ -132,6 +136,26 @@ class Recorder {
     result.impossible_races[flows_.name_of(unit) + " with itself"] = {
         GapKind::uncompared_requests, reason,
         "Let the requests behave the same whenever the data is the same."};
+  }
+
+  /// An order has no pauses, so it misses a branch that only the passing of time leads to.
+  void note_writes_of_busy_run(const Outcome& busy) {
+    for (const auto& [object, request] : writers_in(busy)) {
+      if (!compares_data_ || is_over() || changed_.contains(object)) continue;
+      result.impossible_races[request + " with itself"] = {
+          GapKind::uncompared_requests,
+          fmt::format("it writes to {} only if the load runs at its own pace", object),
+          "Prepare data that leads to that branch at once, or check it with an [[invariant]]."};
+    }
+  }
+
+  void find_unique_tables() {
+    std::vector<Footprint> all;
+    for (const std::vector<Example>* list : {&result.examples, &result.further_units}) {
+      for (const Example& one : *list) all.push_back(one.summary.footprint);
+    }
+    const std::set<std::string> tables = tables_with_refused_inserts(all);
+    for (Example& one : result.examples) let_inserts_conflict(tables, one.summary.footprint);
   }
 
   /// Invariants are also checked in runs that pause a timer before each of its statements.
@@ -232,7 +256,7 @@ class Recorder {
       for (UnitSummary& unit : flow)
         examples.push_back({state, request, examples.size(), std::move(unit)});
     }
-    if (!examples.empty()) examples.front().only_refreshes = only_refreshes(outcome);
+    if (!examples.empty()) examples.front().refreshed_times = refreshed_times_in(outcome);
     return examples;
   }
 
@@ -342,6 +366,7 @@ class Recorder {
   Experiments& fresh_;
   std::unique_ptr<Experiments> batch_;
   std::set<std::string> written_;
+  std::set<std::string> changed_;  // also by the start and the setup
   std::set<std::string> cookies_;
   std::map<std::string, Footprint> timers_;
   std::map<std::pair<std::size_t, std::size_t>, KnownBranches> known_;  // by load and position
@@ -381,12 +406,12 @@ std::string obstacle_of(const Outcome& outcome) {
              : "a request never ended";
 }
 
-Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history, bool compares_data,
+Recording record_requests(Flows& flows, const Outcome& busy, bool compares_data,
                           Experiments& fresh) {
   std::uint64_t experiments = 0;
   for (int count = 1;; ++count) {
     Recorder recorder(flows, compares_data, fresh);
-    const bool is_done = recorder.record(history, count < most_recordings);
+    const bool is_done = recorder.record(busy, count < most_recordings);
     experiments = recorder.result.experiments += experiments;
     if (is_done) return std::move(recorder.result);
   }

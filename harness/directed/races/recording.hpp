@@ -26,8 +26,9 @@ struct Example {
   std::shared_ptr<const Example> cause{};
   /// Its footprint without the writes that most pages make too; nothing if it has none of those.
   std::optional<Footprint> without_bookkeeping{};
-  /// It writes each value once, and leaves it as it was, apart from times.
-  bool only_refreshes = false;
+  /// Set if it writes each value once, and leaves it as it was, apart from times. These are the
+  /// seconds from its start to each time that it stores.
+  std::optional<std::vector<std::int64_t>> refreshed_times{};
 };
 
 struct Recording {
@@ -60,9 +61,9 @@ void finish_one_time_work(const Recording& recording, const Flows& flows, Experi
 /// Why the run of an order has no data; empty if it has.
 std::string obstacle_of(const Outcome& outcome);
 
-/// `history` has the requests of a busy run. It sets Flows::late_work. Invariants need no serial
-/// order, so a command may send several requests at once unless the data is compared.
-Recording record_requests(Flows& flows, const std::vector<OrderedUnit>& history, bool compares_data,
+/// It sets Flows::late_work. Invariants need no serial order, so a command may send several
+/// requests at once unless the data is compared.
+Recording record_requests(Flows& flows, const Outcome& busy, bool compares_data,
                           Experiments& fresh);
 
 }  // namespace lockstep::directed

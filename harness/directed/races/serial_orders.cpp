@@ -55,10 +55,19 @@ std::span<const UnitRun> with_later_jobs(const Outcome& outcome) {
   return std::span(unit_log_of(outcome).units).subspan(order_in(outcome.scenario).compared_from);
 }
 
-/// Removes the old and the new expiry of each key that has both.
-void drop_extensions(Data& changes) {
-  const auto is_expiry = [](const DataItem& item) {
-    return item.is_of_key && item.fields.contains(expiry_field) && item.fields.contains(key_field);
+/// Removes the old and the new expiry of each key that has both, unless another unit has written
+/// it.
+void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::string>& refused) {
+  std::set<std::string> of_others;
+  for (const UnitRun& run : with_later_jobs(outcome)) {
+    if (!run.unit.is_job() && refused.contains(request_label(run.unit))) continue;
+    for_each_change(outcome, {&run, 1}, [&](const Event&, const DataAccess& access) {
+      of_others.insert(access.object);
+    });
+  }
+  const auto is_expiry = [&](const DataItem& item) {
+    return item.is_of_key && item.fields.contains(expiry_field) &&
+           item.fields.contains(key_field) && !of_others.contains(item.fields.at(key_field));
   };
   std::map<std::string, std::set<std::int64_t>> signs;
   for (const DataItem& item : changes) {
@@ -117,7 +126,7 @@ Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& 
   });
   Data changes = filter_.changes_in(data);
   // A request that is refused may still extend its session.
-  if (!refused.empty()) drop_extensions(changes);
+  if (!refused.empty()) drop_extensions(changes, outcome, refused);
   return changes;
 }
 
@@ -191,10 +200,15 @@ Comparison SerialOrders::compare_with(const Outcome& interleaved,
 }
 
 /// A request may also refuse in the body of its response, as GraphQL does. Then it has left no
-/// data, although it does in a serial order, and its response is unlike any there.
+/// data, although it does in a serial order, and its response is unlike any there. The store must
+/// have told it of the conflict, because otherwise it may just have seen half-done work.
 bool SerialOrders::is_refusal(const Outcome& interleaved, std::size_t unit, const Order& race) {
   const UnitRun& run = unit_log_of(interleaved).units[unit];
   if (run.unit.is_job() || run.was_refused) return run.was_refused;
+  const auto has_failed = [&](std::size_t index) {
+    return is_failed_write(interleaved.record.events->events[index]);
+  };
+  if (std::ranges::none_of(run.events, has_failed)) return false;
   bool has_written = false;
   const Data changes = DataFilter().changes_in(unit_log_of(interleaved).data);
   for_each_change(interleaved, {&run, 1}, [&](const Event& event, const DataAccess& access) {

@@ -12,20 +12,6 @@ namespace {
 
 constexpr std::size_t most_double_stops = 64;
 
-/// Some reads come only once, to fill a cache or to prepare a connection.
-std::ptrdiff_t write_count(const Footprint& footprint) {
-  return std::ranges::count_if(footprint.statements, [](const FootprintStatement& one) {
-    return std::ranges::any_of(one.uses,
-                               [](const DataUse& use) { return use.kind != DataUse::Kind::read; });
-  });
-}
-
-/// A unit that waits for its rival by polling repeats a read.
-std::ptrdiff_t use_count(const Footprint& footprint) {
-  return std::ranges::count_if(footprint.statements,
-                               [](const FootprintStatement& one) { return !one.uses.empty(); });
-}
-
 }  // namespace
 
 StopSearch::StopSearch(const Race& race, Experiments& runs, std::set<std::string>& single_threaded)
@@ -53,24 +39,6 @@ std::vector<Footprint> StopSearch::rivals_in(const Outcome& outcome,
   return rivals;
 }
 
-bool StopSearch::is_reaction(const Outcome& interleaved) const {
-  for (std::size_t i = order_.compared_from; i < order_.units.size(); ++i) {
-    const UnitRun& run = unit_log_of(interleaved).units[i];
-    const Footprint own = footprint_of(interleaved, i);
-    bool is_usual = false;
-    for (const Outcome& serial : serial_runs_) {
-      for (std::size_t j = order_.compared_from; j < order_.units.size(); ++j) {
-        const UnitRun& other = unit_log_of(serial).units[j];
-        if (other.unit != run.unit || other.status != run.status) continue;
-        const Footprint usual = footprint_of(serial, j);
-        is_usual |= write_count(usual) == write_count(own) && use_count(usual) >= use_count(own);
-      }
-    }
-    if (!is_usual) return true;
-  }
-  return false;
-}
-
 void StopSearch::run_stops(const Outcome& serial, std::vector<Outcome>& outcomes) {
   Order order = order_in(serial.scenario);
   order.stopped = order.compared_from;
@@ -80,6 +48,8 @@ void StopSearch::run_stops(const Outcome& serial, std::vector<Outcome>& outcomes
   std::vector<Footprint> rivals;
   for (const Outcome& one : serial_runs_)
     std::ranges::move(rivals_in(one, stopped), std::back_inserter(rivals));
+  const std::set<std::string> unique = tables_with_refused_inserts(rivals);
+  for (Footprint& rival : rivals) let_inserts_conflict(unique, rival);
   // Of two equal jobs, the second may find no work in a serial order.
   if (race_.is_of_one_kind && stopped.is_job()) rivals.push_back(unit);
   Role role{order};
@@ -92,18 +62,12 @@ void StopSearch::run_stops(const Outcome& serial, std::vector<Outcome>& outcomes
           outcomes.emplace_back(runs_.run_one(with_order(serial.scenario, order)));
       if (!has_data(outcome)) continue;
       std::ranges::move(rivals_in(outcome, stopped), std::back_inserter(rivals));
-      has_seen_reaction_ = has_seen_reaction_ || is_reaction(outcome);
       const UnitLog& log = unit_log_of(outcome);
       has_missed_stop_ |= !log.stop && !stop.is_inside && order.has_stop();
       const UnitRun& rival = log.units[order.stopped + 1];
       if (!stop.is_inside && !rival.was_refused && rival.to <= log.resumed)
         role.passed.push_back(stop);
     }
-  }
-  const std::vector<std::size_t> conflicts = conflicts_of(unit, rivals);
-  for (const std::size_t start : starts_of_later_requests(serial, order.stopped)) {
-    if (!conflicts.empty() && conflicts.front() < start && start <= conflicts.back())
-      role.between_requests.push_back(unit.statements[start].place);
   }
   roles_.push_back(std::move(role));
   run_on_one_replica(order, unit, rivals, outcomes);
@@ -154,7 +118,7 @@ std::vector<Outcome> StopSearch::run_double_stops() {
   for (Role& role : roles_) {
     Order& order = role.order;
     if (order.rivals > 1) continue;
-    for (const UnitStatement& stop : has_seen_reaction_ ? role.passed : role.between_requests) {
+    for (const UnitStatement& stop : role.passed) {
       order.stop = stop;
       order.rival_stop = {};
       const Outcome single = runs_.run_one(with_order(race_.scenario, order));

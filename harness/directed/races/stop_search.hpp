@@ -20,8 +20,7 @@ class StopSearch {
   const std::vector<Outcome>& serial_runs() const { return serial_runs_; }
   /// Those with one stop: on two replicas, and then on one.
   std::vector<Outcome> run_single_stops();
-  /// Only if the units react to each other, for example by refusing: then they have a guard, which
-  /// a rival may pass if it stops too. A rival is also stopped between two requests of a command.
+  /// Wherever a rival has got past the stopped unit, it also stops, and lets that unit end first.
   std::vector<Outcome> run_double_stops();
   /// Whether a unit has left out a statement that conflicts with its rivals in its serial order.
   bool has_missed_stop() const { return has_missed_stop_; }
@@ -31,7 +30,6 @@ class StopSearch {
   struct Role {
     Order order;
     std::vector<UnitStatement> passed{};
-    std::vector<UnitStatement> between_requests{};  // of a command
   };
 
   bool is_stopped_in(const Order& serial) const;
@@ -39,7 +37,6 @@ class StopSearch {
   void run_stops(const Outcome& serial, std::vector<Outcome>& outcomes);
   void run_on_one_replica(Order order, const Footprint& unit, const std::vector<Footprint>& rivals,
                           std::vector<Outcome>& outcomes);
-  bool is_reaction(const Outcome& interleaved) const;
 
   const Race& race_;
   const Order order_;
@@ -47,7 +44,6 @@ class StopSearch {
   std::set<std::string>& single_threaded_;
   std::vector<Outcome> serial_runs_;
   std::vector<Role> roles_;
-  bool has_seen_reaction_ = false;
   bool has_missed_stop_ = false;
 };
 

@@ -41,6 +41,18 @@ void add_texts(const std::vector<Datum>& data, std::set<std::string_view>& texts
   }
 }
 
+/// The value may be all of the header, or one of its parameters, as in a cookie.
+bool has_stored_value(std::string_view header, const std::set<std::string_view>& stored) {
+  const auto is_stored = [&](std::string_view text) {
+    return !text.empty() && stored.contains(without_quotes(text));
+  };
+  for (std::size_t at = 0, end = 0; at < header.size(); at = end + 1) {
+    end = std::min(header.find_first_of("=;, ", at), header.size());
+    if (is_stored(header.substr(at, end - at))) return true;
+  }
+  return is_stored(header);
+}
+
 void mark_last_replacements(Data& data) {
   std::set<std::pair<std::string, std::string>> replaced;
   for (DataItem& item : data | std::views::reverse) {
@@ -91,17 +103,18 @@ std::set<std::string> stored_headers_in(const Outcome& outcome) {
       }
     }
     for (const Field& header : headers_of(run, log)) {
-      if (!header.value.bytes.empty() && stored.contains(without_quotes(header.value.bytes)))
-        names.insert(header.name);
+      if (has_stored_value(header.value.bytes, stored)) names.insert(header.name);
     }
   }
   names.erase("content-length");
+  names.erase("date");
   return names;
 }
 
 Data effects_of(const Outcome& outcome, const std::set<std::string>& headers) {
   Data data = unit_log_of(outcome).data;
   mark_last_replacements(data);
+  std::map<std::pair<WorldTime, std::size_t>, const Event*> messages;  // in the order of delivery
   for (const UnitRun& run : units_from_comparison_on(outcome)) {
     const EventLog& log = *outcome.record.events;
     for (const std::size_t index : run.events) {
@@ -109,7 +122,7 @@ Data effects_of(const Outcome& outcome, const std::set<std::string>& headers) {
       const std::string channel = channel_of(event);
       const bool is_undone = event.transaction != event.index && !event.committed_by;
       if (!channel.empty() && event.result.is_ok() && !(event.transaction && is_undone))
-        data.push_back(message_item(event, channel));
+        messages[{log.events[event.committed_by.value_or(index)].replied, index}] = &event;
     }
     if (headers.empty()) continue;
     const auto response = std::ranges::find_if(data, [&](const DataItem& item) {
@@ -118,8 +131,14 @@ Data effects_of(const Outcome& outcome, const std::set<std::string>& headers) {
     });
     for (const Field& header : headers_of(run, log)) {
       if (response != data.end() && headers.contains(header.name))
-        response->fields["header." + header.name] = header.value.bytes;
+        response->fields["header." + header.name] += header.value.bytes + " ";
     }
+  }
+  std::map<std::string, std::size_t> counts;
+  for (const Event* event : std::views::values(messages)) {
+    const std::string channel = channel_of(*event);
+    data.push_back(message_item(*event, channel));
+    data.back().fields[position_field] = std::to_string(++counts[channel]);
   }
   return data;
 }

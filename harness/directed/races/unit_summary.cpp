@@ -119,6 +119,36 @@ std::set<std::string> written_objects(const Outcome& outcome, const Background& 
   return objects;
 }
 
+std::set<std::string> changed_objects(const Outcome& outcome) {
+  std::set<std::string> objects;
+  if (!outcome.record.events) return objects;
+  for (const Event& event : outcome.record.events->events) {
+    for (const DataAccess& access : event.accesses) {
+      if (takes_effect(access)) objects.insert(stable_name(event, access));
+    }
+  }
+  return objects;
+}
+
+std::map<std::string, std::string> writers_in(const Outcome& busy) {
+  const EventLog& log = *busy.record.events;
+  std::set<std::optional<std::size_t>> with_conflict;
+  for (const Event& event : log.events) {
+    if (is_data_store(event.protocol) && is_failed_write(event)) with_conflict.insert(event.unit);
+  }
+  std::map<std::string, std::string> writers;
+  for (const Event& event : log.events) {
+    if (!event.unit || !is_data_store(event.protocol) || with_conflict.contains(event.unit))
+      continue;
+    const Event& request = log.events[*event.unit];
+    for (const DataAccess& access : event.accesses) {
+      if (request.protocol == Protocol::http && takes_effect(access))
+        writers.try_emplace(stable_name(event, access), request.shape);
+    }
+  }
+  return writers;
+}
+
 Duration late_work_in(const Outcome& outcome, const Background& background) {
   if (!has_data(outcome)) return {};
   const EventLog& log = *outcome.record.events;

@@ -28,6 +28,10 @@ std::map<std::string, Footprint> data_rewritten_by_timers(const Outcome& outcome
                                                           const Background& background);
 /// The tables and keys, without IDs, that its units have written or tried to write.
 std::set<std::string> written_objects(const Outcome& outcome, const Background& background);
+/// The tables and keys that the programs have changed at any time, in the same form.
+std::set<std::string> changed_objects(const Outcome& outcome);
+/// For each of those, a request of a busy run that has changed it without meeting a conflict.
+std::map<std::string, std::string> writers_in(const Outcome& busy);
 /// How long after the end of a request the run's last change came that no unit has made.
 Duration late_work_in(const Outcome& outcome, const Background& background);
 

@@ -101,6 +101,9 @@ void ChangedData::add_calls_to_stubs(DataItems& items) {
       if (is_any_of(call.method, {"GET", "HEAD"})) continue;
       items.emplace_back(DataItem{service.name}).fields["call"] = call.method + " " + call.target;
       add_data_field(items.back(), "body", call.body);
+      for (const auto& [name, value] : call.headers) {
+        if (name != "content-length") items.back().fields["header." + name] = value;
+      }
     }
   }
 }

@@ -1,6 +1,9 @@
 #include "programs/deployment/directed/data_fields.hpp"
 
+#include <fmt/format.h>
+
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "formats/text/time_in_text.hpp"
 #include "programs/deployment/text.hpp"
@@ -24,6 +27,7 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
   bool binary(binary_t&) override { return false; }
   bool start_object(std::size_t) override {
     constexpr std::size_t deepest_field = 32;
+    if (!arrays_.empty() && arrays_.back().name == name_) ++arrays_.back().objects;
     outer_names_.push_back(name_);
     is_empty_ = true;
     return outer_names_.size() <= deepest_field;
@@ -39,14 +43,19 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
   }
   /// Without brackets, an element could move between two inner arrays unseen.
   bool start_array(std::size_t) override {
-    if (!array_names_.empty() && array_names_.back() == name_) add("[");
-    array_names_.push_back(name_);
+    if (!arrays_.empty() && arrays_.back().name == name_) add("[");
+    arrays_.push_back({name_});
     is_empty_ = true;
     return true;
   }
   bool end_array() override {
-    array_names_.pop_back();
-    if (!array_names_.empty() && array_names_.back() == name_) return add("]");
+    const OpenArray array = std::move(arrays_.back());
+    arrays_.pop_back();
+    for (const auto& [name, owners] : array.owners) {
+      if (std::set(owners.begin(), owners.end()).size() < array.objects)
+        fields[name + ".(elements)"] += fmt::format("{};", fmt::join(owners, " "));
+    }
+    if (!arrays_.empty() && arrays_.back().name == name_) return add("]");
     return !is_empty_ || add("[]");
   }
   bool parse_error(std::size_t, const std::string&, const nlohmann::json::exception&) override {
@@ -54,9 +63,18 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
   }
 
  private:
+  struct OpenArray {
+    std::string name{};
+    std::size_t objects = 0;
+    /// For each member of its objects, the numbers of those that have it.
+    std::map<std::string, std::vector<std::size_t>> owners{};
+  };
+
   /// The elements of an array share its name.
   bool add(const std::string& text) {
     is_empty_ = false;
+    if (!arrays_.empty() && arrays_.back().name != name_)
+      arrays_.back().owners[name_].push_back(arrays_.back().objects);
     const auto [field, is_new] = fields.try_emplace(name_, text);
     if (!is_new) field->second += " " + text;
     return true;
@@ -64,8 +82,8 @@ class FieldCollector final : public nlohmann::json_sax<nlohmann::json> {
 
   std::string name_;
   std::vector<std::string> outer_names_;
-  std::vector<std::string> array_names_;  // of those that are open
-  bool is_empty_ = false;                 // The innermost object or array has no value yet.
+  std::vector<OpenArray> arrays_;
+  bool is_empty_ = false;  // The innermost object or array has no value yet.
 };
 
 }  // namespace

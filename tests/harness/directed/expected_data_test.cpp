@@ -165,6 +165,16 @@ TEST(DataFields, AnEmptyObjectOrArrayIsAValue) {
                           testing::Pair("team.bob.roles", "[]")));
 }
 
+TEST(DataFields, AnOptionalMemberBelongsToItsElement) {
+  const auto fields_of = [](const char* json) {
+    DataItem item;
+    deployment::add_data_field(item, "album", json);
+    return item.fields;
+  };
+  EXPECT_NE(fields_of(R"([{"name": "a", "cover": true}, {"name": "b"}])"),
+            fields_of(R"([{"name": "a"}, {"name": "b", "cover": true}])"));
+}
+
 TEST(DataFilter, AnUpdateOfOnlyATimeIsNoChangeUnlessItWasNull) {
   const auto update = [](const char* before) {
     return DataFilter().changes_in({{"users", {{"id", "1"}, {"seen", before}}, -1},
