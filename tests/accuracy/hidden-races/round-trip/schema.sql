@@ -1,0 +1,1 @@
+CREATE TABLE cabins (leg text PRIMARY KEY, customer integer NOT NULL);
