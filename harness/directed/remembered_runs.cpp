@@ -53,13 +53,11 @@ Outcome RememberedRuns::run_one(const Scenario& scenario) {
 }
 
 void RememberedRuns::add(Outcome outcome) {
-  // A comparison alternates between a few runs, however large they are.
-  constexpr std::size_t fewest_known = 4;
   const std::size_t bytes = estimated_bytes_of(outcome);
   const std::lock_guard lock(mutex_);
   known_.push_back({std::move(outcome), bytes});
   bytes_ += bytes;
-  for (; bytes_ > most_bytes_ && known_.size() > fewest_known; known_.pop_front())
+  for (; bytes_ > most_bytes_ && known_.size() > fewest_known_; known_.pop_front())
     bytes_ -= known_.front().bytes;
 }
 

@@ -10,11 +10,13 @@
 namespace lockstep::directed {
 
 /// Several threads may use it at once, if they may use its source. If the outcomes need more than
-/// about `most_bytes`, it forgets those that were unused for longest.
+/// about `most_bytes`, it forgets those that were unused for longest. A comparison alternates
+/// between a few runs, so it keeps `fewest_known` of any size.
 class RememberedRuns final : public Experiments {
  public:
-  explicit RememberedRuns(Experiments& source, std::size_t most_bytes = std::size_t{64} << 20U)
-      : source_(source), most_bytes_(most_bytes) {}
+  explicit RememberedRuns(Experiments& source, std::size_t most_bytes = std::size_t{64} << 20U,
+                          std::size_t fewest_known = 4)
+      : source_(source), most_bytes_(most_bytes), fewest_known_(fewest_known) {}
 
   Outcome run_one(const Scenario& scenario) override;
   std::unique_ptr<Experiments> start_batch() override { return source_.start_batch(); }
@@ -32,6 +34,7 @@ class RememberedRuns final : public Experiments {
 
   Experiments& source_;
   const std::size_t most_bytes_;
+  const std::size_t fewest_known_;
   mutable std::mutex mutex_;
   std::list<Known> known_;  // in the order of their last use
   std::size_t bytes_ = 0;

@@ -19,8 +19,10 @@ struct Escape {
 
 std::optional<unsigned> code_in(std::string_view text, std::size_t digits, int base) {
   unsigned code = 0;
-  if (text.size() < digits || digits == 0 ||
-      std::from_chars(text.data(), text.data() + digits, code, base).ptr != text.data() + digits)
+  const std::string_view number = text.substr(0, digits);
+  if (number.size() < digits || digits == 0 ||
+      std::from_chars(number.data(), number.data() + number.size(), code, base).ptr !=
+          number.data() + number.size())
     return std::nullopt;
   return code;
 }

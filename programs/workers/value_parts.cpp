@@ -159,7 +159,8 @@ std::string text_in_base64(std::string_view token) {
   // The alphabet for URLs has other last letters, and a form turns a plus into a space.
   for (char& c : letters) c = c == '-' || c == ' ' ? '+' : c == '_' ? '/' : c;
   std::string text = from_base64(letters);
-  return base64(text).starts_with(letters) && is_readable_text(text) ? text : "";
+  if (!base64(text).starts_with(letters) || !is_readable_text(text)) text.clear();
+  return text;
 }
 
 ValueParts parts_of_value(std::string_view value) {

@@ -16,6 +16,9 @@
 namespace lockstep::assess {
 namespace {
 
+/// Each finding has a reduction of its own until the test ends, and the shared runs keep more.
+constexpr std::size_t most_remembered_bytes = std::size_t{16} << 20U;
+
 /// Whether a rival comes along during a fault is partly luck.
 constexpr int tries_alone = 3;
 
@@ -28,7 +31,7 @@ Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds&
       bounds_(bounds),
       symptom_(finding.symptom),
       scenario_(finding.run ? finding.run->outcome.scenario : finding.trial.scenario),
-      runs_(shared) {
+      runs_(shared, most_remembered_bytes, 1) {
   if (finding.run) runs_.add(best_.emplace(finding.run->outcome));
 }
 

@@ -78,7 +78,7 @@ class Replay::StateSearch {
       best = &state;
       best_likeness = found;
     }
-    const LoadNumbers smallest =
+    LoadNumbers smallest =
         best_likeness == Likeness::none ? *best : without_needless(*best, best_likeness);
     if (best_likeness >= Likeness::same_changes) return smallest;
     // The programs of a batch remember the replay, so they skip the work that they do only once.

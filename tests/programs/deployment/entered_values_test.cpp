@@ -49,7 +49,7 @@ std::vector<nlohmann::json> entries_with(const std::string& secret) {
 
 class SealedVisit : public testing::Test {
  protected:
-  ~SealedVisit() override { std::filesystem::remove(file_); }
+  void TearDown() override { std::filesystem::remove(file_); }
 
   /// `text` is that of the setting `recorded`.
   Deployment loaded(const std::string& text = "") const {

@@ -13,7 +13,7 @@ namespace {
 enum class EntryKind : std::uint8_t { table = 1, column, reference, trigger, routine, index };
 
 struct CatalogEntry {
-  EntryKind kind{};
+  EntryKind kind = EntryKind::table;
   std::string object;  // a table or a routine
   std::string first;
   std::string second;
