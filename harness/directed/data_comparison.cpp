@@ -99,19 +99,25 @@ std::string items_text(const ItemCounts& items, int sign, const std::vector<std:
                          : "");
 }
 
-/// Whether `added` is `removed` with the current time in some fields.
-bool is_only_touched(const DataItem& removed, const DataItem& added) {
-  const auto is_alike = [](const auto& before, const auto& after) {
+bool is_past_time(const std::string& value, const std::optional<RunPeriod>& period) {
+  const std::optional<TimeInText> time = time_at(value, 0);
+  return value.starts_with(current_time) || (time && (!period || time->value <= period->to));
+}
+
+/// Whether `added` is `removed` with the current time in place of some past ones.
+bool is_only_touched(const DataItem& removed, const DataItem& added,
+                     const std::optional<RunPeriod>& period) {
+  const auto is_alike = [&](const auto& before, const auto& after) {
     return before.first == after.first &&
            (before.second == after.second ||
-            (before.second != "null" && after.second.starts_with(current_time)));
+            (is_past_time(before.second, period) && after.second.starts_with(current_time)));
   };
   return removed.object == added.object &&
          std::ranges::equal(removed.fields, added.fields, is_alike);
 }
 
 /// Whether such an update happens would depend on the resolution of its time.
-void drop_touches(Data& changes) {
+void drop_touches(Data& changes, const std::optional<RunPeriod>& period) {
   std::map<std::string, std::vector<DataItem*>> removals;
   for (DataItem& item : changes) {
     if (item.count < 0) removals[item.object].push_back(&item);
@@ -121,7 +127,7 @@ void drop_touches(Data& changes) {
     if (added.count <= 0 || std::ranges::none_of(added.fields, has_time)) continue;
     std::vector<DataItem*>& candidates = removals[added.object];
     const auto removed = std::ranges::find_if(
-        candidates, [&](const DataItem* one) { return is_only_touched(*one, added); });
+        candidates, [&](const DataItem* one) { return is_only_touched(*one, added, period); });
     if (removed == candidates.end()) continue;
     (*removed)->count = added.count = 0;
     candidates.erase(removed);
@@ -138,7 +144,7 @@ bool DataFilter::accepts(const std::string& name) const {
   });
 }
 
-Data DataFilter::changes_in(const Data& data) const {
+Data DataFilter::changes_in(const Data& data, const std::optional<RunPeriod>& period) const {
   std::map<std::pair<std::string, Fields>, std::size_t> positions;
   Data sums;
   for (DataItem item : data) {
@@ -154,7 +160,7 @@ Data DataFilter::changes_in(const Data& data) const {
     const std::int64_t count = std::exchange(item.count, item.count < 0 ? -1 : 1);
     changes.insert(changes.end(), static_cast<std::size_t>(std::abs(count)), item);
   }
-  drop_touches(changes);
+  drop_touches(changes, period);
   return changes;
 }
 

@@ -1,12 +1,14 @@
 #pragma once
 // Chooses the data of directed runs that is compared, and describes its differences.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "core/experiment.hpp"
 #include "core/unit_log.hpp"
+#include "harness/directed/run_period.hpp"
 
 namespace lockstep::directed {
 
@@ -25,8 +27,9 @@ class DataFilter {
   bool accepts(const std::string& name) const;
   bool ignores(const std::string& name) const { return ignored_.contains(name) || accepts(name); }
   /// The net changes, in the order of their first occurrences, each with the count 1 or -1. An
-  /// update that only sets a field to the current time is no change.
-  Data changes_in(const Data& data) const;
+  /// update that only sets a past time to the current one is no change. Without the run's period,
+  /// any time counts as past.
+  Data changes_in(const Data& data, const std::optional<RunPeriod>& period = {}) const;
 
  private:
   std::vector<std::string> accepted_;

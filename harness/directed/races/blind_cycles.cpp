@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstdint>
 #include <optional>
 
 #include "core/without_ids.hpp"
@@ -137,17 +136,12 @@ std::vector<ValueUse> uses_of(const std::string& name, const Outcome& outcome, B
   return uses;
 }
 
-/// Two requests that each overwrite several values, as they fill a cache, may do so in any order.
-enum class Conflicts : std::uint8_t { all, only_with_reads };
-
-bool has_cycle(const std::vector<ValueUse>& uses, Conflicts conflicts) {
+bool has_cycle(const std::vector<ValueUse>& uses) {
   std::set<std::pair<std::size_t, std::size_t>> before;
   for (const ValueUse& one : uses) {
     for (const ValueUse& other : uses) {
       const bool is_conflict =
-          one.writes() && other.writes()
-              ? conflicts == Conflicts::all && !(one.commutes && other.commutes)
-              : one.writes() || other.writes();
+          (one.writes() || other.writes()) && !(one.commutes && other.commutes);
       if (is_conflict && one.unit != other.unit && one.touch.at < other.touch.at &&
           concern_same_value(one, other))
         before.emplace(one.unit, other.unit);
@@ -176,17 +170,20 @@ DataDifference cycle_on(const std::string& name, const BlindName& parts) {
 std::vector<DataDifference> cycles_on(const std::set<std::string>& blind,
                                       const Outcome& interleaved) {
   std::vector<DataDifference> found;
-  std::vector<DataDifference> read_values;
+  std::vector<DataDifference> used_values;
   std::vector<ValueUse> all_uses;
   for (const std::string& name : blind) {
     BlindName parts;
     const std::vector<ValueUse> uses = uses_of(name, interleaved, parts);
-    if (has_cycle(uses, Conflicts::all)) found.push_back(cycle_on(name, parts));
-    if (std::ranges::all_of(uses, &ValueUse::writes)) continue;
-    read_values.push_back(cycle_on(name, parts));
+    if (has_cycle(uses)) found.push_back(cycle_on(name, parts));
+    // The random TTLs of two cache keys need not come from the same request.
+    if (uses.empty() ||
+        (parts.column == expiry_field && std::ranges::all_of(uses, &ValueUse::writes)))
+      continue;
+    used_values.push_back(cycle_on(name, parts));
     all_uses.insert(all_uses.end(), uses.begin(), uses.end());
   }
-  return found.empty() && has_cycle(all_uses, Conflicts::only_with_reads) ? read_values : found;
+  return found.empty() && has_cycle(all_uses) ? used_values : found;
 }
 
 }  // namespace lockstep::directed

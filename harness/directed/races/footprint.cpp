@@ -134,8 +134,10 @@ class FootprintReader {
                            is_coordination(event.protocol) ||
                            (is_sql(event.protocol) && calls_routine(event, *units_.schema));
     if (is_opaque) uses = {{UseKind::read, store}, {UseKind::write, store}};
-    const bool lists_keys = event.name == "KEYS" || event.name == "SCAN" || event.name == "DBSIZE";
-    if (event.protocol == Protocol::redis && lists_keys) uses.push_back({UseKind::read, store});
+    const bool reads_any_key = event.name == "KEYS" || event.name == "SCAN" ||
+                               event.name == "DBSIZE" || event.name == "RANDOMKEY" ||
+                               event.name.starts_with("SORT");
+    if (event.protocol == Protocol::redis && reads_any_key) uses.push_back({UseKind::read, store});
     if (const std::string channel = channel_of(event); !channel.empty())
       uses.push_back({UseKind::write, store + " channels", channel});
     for (const LockOperation& lock : event.locks) {

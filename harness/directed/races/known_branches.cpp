@@ -1,6 +1,7 @@
 #include "harness/directed/races/known_branches.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 namespace lockstep::directed {
 namespace {
@@ -51,7 +52,11 @@ std::optional<Branch> KnownBranches::add(std::span<const UnitSummary* const> ali
   if (i == 0 || alike[i - 1]->status != unit.status || alike[i - 1]->writes != unit.writes)
     return std::nullopt;
   for (const auto& [place, value] : unit.values) {
-    if (switches_at(alike, i, place) && switched_places_.insert(place).second)
+    // A word such as "waiting" names a decision. Each further number is most likely just data.
+    const bool is_word =
+        std::ranges::all_of(value, [](unsigned char c) { return std::isalpha(c) != 0; });
+    if (switches_at(alike, i, place) &&
+        switched_places_.insert(is_word ? place + "=" + value : place).second)
       branch.values[place] = value;
   }
   return branch.values.empty() ? std::nullopt : std::optional(branch);

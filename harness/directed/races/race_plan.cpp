@@ -352,15 +352,19 @@ class RacePlanner {
     return pair;
   }
 
+  /// The variant against a request of the other branch with the same ID; empty if there is none.
+  std::vector<Example> pair_with_id_of(const Example& unit, const Variants& other) const {
+    std::optional<Example> aimed = aimed_at(*other.front(), unit);
+    if (!aimed) return {};
+    for (const Example* variant : other) {
+      if (variant->request.id == aimed->request.id) aimed->summary = variant->summary;
+    }
+    return {unit, std::move(*aimed)};
+  }
+
   /// Of the variants of two written requests, those with the most in common. Empty if they never
   /// use the same rows.
-  std::vector<Example> written_pair_of(const Variants& one, const Variants& other) const {
-    if (std::optional<Example> aimed = aimed_at(*other.front(), *one.front())) {
-      for (const Example* variant : other) {
-        if (variant->request.id == aimed->request.id) aimed->summary = variant->summary;
-      }
-      return {*one.front(), std::move(*aimed)};
-    }
+  static std::vector<Example> closest_pair_of(const Variants& one, const Variants& other) {
     std::vector<Example> pair;
     std::size_t weight = 0;
     for (const Example* a : one) {
@@ -387,8 +391,13 @@ class RacePlanner {
   /// recorded requests meet both in their smallest state and where their rows are the same.
   void add_pair(const Variants& one, const Variants& other, bool is_rare) {
     if (weight_of_pair(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
-    if (!flows_.is_recorded(one.front()->request) && !flows_.is_recorded(other.front()->request))
-      return add_pair(written_pair_of(one, other), false, is_rare);
+    if (!flows_.is_recorded(one.front()->request) && !flows_.is_recorded(other.front()->request)) {
+      // Each ID has its own data, in which a race may do no harm, as with a free order.
+      for (const Example* unit : one) add_pair(pair_with_id_of(*unit, other), false, is_rare);
+      if (!aimed_at(*other.front(), *one.front()))
+        add_pair(closest_pair_of(one, other), false, is_rare);
+      return;
+    }
     for (const RowMatch rows : {RowMatch::any_rows, RowMatch::same_rows})
       add_pair(recorded_pair_of(one, other, rows), true, is_rare);
   }
@@ -461,18 +470,26 @@ class RacePlanner {
 
   /// In its smallest state, a request may have nothing to do, as a payout before any sale has.
   void add_race_after_other_loads(Example unit) {
-    if (flows_.is_recorded(unit.request) || unit.summary.changes.empty()) return;
+    if (unit.summary.changes.empty()) return;
+    const bool is_recorded = flows_.is_recorded(unit.request);
     const std::size_t known = unit.state.size();
     for (const Variants* branch : main_) {
       const Example other = aimed_at(*branch->front(), unit).value_or(*branch->front());
-      if (other.request.load == unit.request.load || flows_.is_recorded(other.request) ||
+      const bool comes_before = is_recorded ? other.request.load < unit.request.load
+                                            : other.request.load != unit.request.load;
+      if (!comes_before || flows_.is_recorded(other.request) != is_recorded ||
           other.summary.changes.empty() || other.state.size() > most_flows_of_shared_state ||
           std::ranges::count(unit.state, other.request.load, &OrderedUnit::load) > 0 ||
-          conflicts_of(unit.summary.footprint, {other.summary.footprint}, RowMatch::any_rows)
+          conflicts_of(main_footprint_of(unit), {main_footprint_of(other)}, RowMatch::any_rows)
               .empty())
         continue;
       unit.state.insert(unit.state.end(), other.state.begin(), other.state.end());
       unit.state.push_back(other.request);
+    }
+    if (is_recorded) {
+      sort_stably_by(unit.state, &OrderedUnit::load);
+      unit.state.erase(std::ranges::unique(unit.state, {}, &OrderedUnit::load).begin(),
+                       unit.state.end());
     }
     const std::size_t stops = stops_between(unit, unit) / 2;
     if (unit.state.size() > known && stops > 0) add(order_for({unit, unit}), stops, true, true);

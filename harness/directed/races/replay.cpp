@@ -4,6 +4,7 @@
 #include <charconv>
 #include <ranges>
 #include <span>
+#include <utility>
 
 #include "core/cancellation.hpp"
 #include "core/program_settings.hpp"
@@ -83,7 +84,7 @@ class Replay::StateSearch {
     if (best_likeness >= Likeness::same_changes) return smallest;
     // The programs of a batch remember the replay, so they skip the work that they do only once.
     std::set<LoadNumbers> tried;
-    for (const LoadNumbers* state : {&smallest, best, &states.back()}) {
+    for (const LoadNumbers* state : {&std::as_const(smallest), best, &states.back()}) {
       if (tried.insert(*state).second && likeness(*state, true) >= Likeness::same_changes)
         return *state;
     }

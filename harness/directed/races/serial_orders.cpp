@@ -55,9 +55,12 @@ std::span<const UnitRun> with_later_jobs(const Outcome& outcome) {
   return std::span(unit_log_of(outcome).units).subspan(order_in(outcome.scenario).compared_from);
 }
 
-/// Removes the old and the new expiry of each key that has both, unless another unit has written
-/// it.
+/// Removes the old and the new expiry of each key that only refused requests have renewed. A
+/// renewal moves the expiry by no more than the time that has passed.
 void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::string>& refused) {
+  constexpr std::chrono::microseconds longest_preparation = 1min;
+  const std::optional<RunPeriod> period = period_of(outcome);
+  if (!period) return;
   std::set<std::string> of_others;
   for (const UnitRun& run : with_later_jobs(outcome)) {
     if (!run.unit.is_job() && refused.contains(request_label(run.unit))) continue;
@@ -69,12 +72,15 @@ void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::
     return item.is_of_key && item.fields.contains(expiry_field) &&
            item.fields.contains(key_field) && !of_others.contains(item.fields.at(key_field));
   };
-  std::map<std::string, std::set<std::int64_t>> signs;
+  std::map<std::string, std::chrono::microseconds> moves;  // huge if the key has only one expiry
   for (const DataItem& item : changes) {
-    if (is_expiry(item)) signs[item.fields.at(key_field)].insert(item.count);
+    if (!is_expiry(item)) continue;
+    const std::optional<TimeInText> time = time_at(item.fields.at(expiry_field), 0);
+    moves[item.fields.at(key_field)] += item.count * (time ? time->value : period->to);
   }
   std::erase_if(changes, [&](const DataItem& item) {
-    return is_expiry(item) && signs[item.fields.at(key_field)].size() == 2;
+    return is_expiry(item) && std::chrono::abs(moves[item.fields.at(key_field)]) <=
+                                  period->to - period->simulation_start + longest_preparation;
   });
 }
 
@@ -117,6 +123,14 @@ SerialOrders SerialOrders::without_accepted() const {
 
 void SerialOrders::compare_stored_headers(const std::vector<Outcome>& serial_runs) {
   for (const Outcome& serial : serial_runs) headers_.merge(stored_headers_in(serial));
+  std::set<std::string> computed;
+  for (const Outcome& other : std::span(serial_runs).subspan(1))
+    computed.merge(headers_differing_between(serial_runs.front(), other));
+  const std::optional<Outcome> repeat =
+      computed.empty() ? std::nullopt : repeat_of(serial_runs.front());
+  if (repeat)
+    std::ranges::set_difference(computed, headers_differing_between(serial_runs.front(), *repeat),
+                                std::inserter(headers_, headers_.end()));
 }
 
 Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& refused) const {
@@ -124,7 +138,7 @@ Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& 
   std::erase_if(data, [&](const DataItem& item) {
     return item.object == responses_object && refused.contains(item.fields.at(request_field));
   });
-  Data changes = filter_.changes_in(data);
+  Data changes = filter_.changes_in(data, period_of(outcome));
   // A request that is refused may still extend its session.
   if (!refused.empty()) drop_extensions(changes, outcome, refused);
   return changes;
@@ -246,10 +260,17 @@ std::vector<SerialOrders::Allowed> SerialOrders::orders_with_refusals(const Outc
   const auto is_refused = [&](const OrderedUnit& unit) {
     return !unit.is_job() && refused.contains(request_label(unit));
   };
+  // A request that every serial order refuses owes its refusal to no race, so its effects count.
+  const auto is_left_out = [&](const OrderedUnit& unit) {
+    return is_refused(unit) && std::ranges::any_of(serial_orders_of(race), [&](const Order& order) {
+             const Outcome serial = runs_->run_one(with_order(interleaved.scenario, order));
+             return !run_of(unit, serial)->was_refused;
+           });
+  };
   Order rest = race;
   const auto removed =
       std::ranges::remove_if(rest.units.begin() + static_cast<std::ptrdiff_t>(race.compared_from),
-                             rest.units.end(), is_refused);
+                             rest.units.end(), is_left_out);
   rest.units.erase(removed.begin(), removed.end());
   for (const Order& order : serial_orders_of(rest)) orders.push_back({order, refused});
   for (const Order& order : serial_orders_of(race)) {

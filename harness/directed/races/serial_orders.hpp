@@ -34,7 +34,8 @@ class SerialOrders {
   /// The same knowledge of what varies, and the same repeats, for runs that are made elsewhere.
   SerialOrders for_runs(Experiments& runs) const;
 
-  /// From now on, the response headers count in which these runs pass on a value of a store.
+  /// From now on, the response headers count in which these runs pass on a value of a store, and
+  /// those that depend on the order and on nothing else.
   void compare_stored_headers(const std::vector<Outcome>& serial_runs);
 
   /// `race` has the same units as the interleaving, perhaps on other replicas. A cycle of reads and

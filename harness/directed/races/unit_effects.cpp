@@ -4,6 +4,7 @@
 #include <map>
 #include <ranges>
 #include <span>
+#include <tuple>
 
 #include "core/without_ids.hpp"
 #include "harness/directed/orders.hpp"
@@ -106,6 +107,25 @@ std::set<std::string> stored_headers_in(const Outcome& outcome) {
       if (has_stored_value(header.value.bytes, stored)) names.insert(header.name);
     }
   }
+  names.erase("content-length");
+  names.erase("date");
+  return names;
+}
+
+std::set<std::string> headers_differing_between(const Outcome& one, const Outcome& other) {
+  const auto headers_in = [](const Outcome& outcome) {
+    std::set<std::tuple<std::string, std::string, std::string>> all;
+    for (const UnitRun& run : units_from_comparison_on(outcome)) {
+      for (const Field& header : headers_of(run, *outcome.record.events))
+        all.emplace(header.name, request_label(run.unit), header.value.bytes);
+    }
+    return all;
+  };
+  std::vector<std::tuple<std::string, std::string, std::string>> different;
+  std::ranges::set_symmetric_difference(headers_in(one), headers_in(other),
+                                        std::back_inserter(different));
+  std::set<std::string> names;
+  for (const auto& header : different) names.insert(std::get<0>(header));
   names.erase("content-length");
   names.erase("date");
   return names;

@@ -12,6 +12,9 @@ namespace lockstep::directed {
 /// Most others name the replica or measure the time, so they differ without any race.
 std::set<std::string> stored_headers_in(const Outcome& outcome);
 
+/// The headers in which the response to any compared request differs between the two runs.
+std::set<std::string> headers_differing_between(const Outcome& one, const Outcome& other);
+
 /// The run's data, with those headers and the messages that the compared units have published. It
 /// marks the last call that replaces each resource of a stub, because that one stays in effect.
 Data effects_of(const Outcome& outcome, const std::set<std::string>& headers);

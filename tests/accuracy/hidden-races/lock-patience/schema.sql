@@ -1,0 +1,2 @@
+CREATE TABLE phones (id integer PRIMARY KEY, credit integer NOT NULL);
+INSERT INTO phones VALUES (1, 0);
