@@ -115,6 +115,9 @@ void RaceTest::run(WorkerPool& pool, TestProgress& progress) {
   progress.update(directed::RaceProgress());
   if (std::ranges::any_of(result_.findings, is_bug))
     std::erase_if(result_.findings, std::not_fn(is_bug));
+  for (const directed::RaceFinding& race : result_.findings) {
+    if (is_bug(race)) times_to_bugs_[race.name] = progress.note_race(FindingKind::bug, race.name);
+  }
 }
 
 reports::TestFinding RaceTest::finding_of(const directed::RaceFinding& race) const {
@@ -131,6 +134,7 @@ reports::TestFinding RaceTest::finding_of(const directed::RaceFinding& race) con
     finding.id = assess::classify(race.run, trial, type_)
                      .value_or(assess::Symptom{FindingKind::bug, "data-damage", "invariants"})
                      .id;
+    std::tie(finding.found_after, finding.found_after_cpu) = times_to_bugs_.at(race.name);
     return finding;
   }
   const std::optional<std::string> reason = acceptance_of(job_, finding.id);

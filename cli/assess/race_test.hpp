@@ -2,7 +2,9 @@
 // The part of `lockstep test` that lets the requests of an application overlap at each statement.
 
 #include <functional>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/assess/test_job.hpp"
@@ -51,6 +53,7 @@ class RaceTest {
   bool has_run_ = false;
   bool lacks_cause_ = false;
   directed::RaceResult result_;
+  std::map<std::string, std::pair<Duration, Duration>> times_to_bugs_;  // by the race's name
 };
 
 }  // namespace lockstep

@@ -119,8 +119,10 @@ void TestProgress::update(const directed::RaceProgress& progress) {
   races_ = progress;
 }
 
-void TestProgress::note_race(FindingKind kind, const std::string& requests) {
+std::pair<Duration, Duration> TestProgress::note_race(FindingKind kind,
+                                                      const std::string& requests) {
   note({kind, requests, ""});
+  return time_to({kind, requests, ""});
 }
 
 std::string TestProgress::time_left_text(Duration needed) const {

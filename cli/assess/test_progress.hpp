@@ -39,7 +39,8 @@ class TestProgress {
               const std::optional<assess::Symptom>& symptom);
   /// While it has planned experiments, the line shows those.
   void update(const directed::RaceProgress& progress);
-  void note_race(FindingKind kind, const std::string& requests);
+  /// Returns the times of the first call for that race, as `time_to` does.
+  std::pair<Duration, Duration> note_race(FindingKind kind, const std::string& requests);
   /// Prints a line that stays.
   void announce(const std::string& message);
   /// Notes the time at which a run first showed the symptom.

@@ -164,6 +164,23 @@ class FootprintReader {
   Footprint footprint_;
 };
 
+/// A collation may ignore case and trailing spaces, and a UUID has several spellings.
+bool selects_other_spelling(const DataAccess& one, const DataAccess& other) {
+  const auto plain = [](const Field& field) {
+    std::string text = in_lower_case(field.value.bytes);
+    std::erase_if(text, [](unsigned char c) { return std::ispunct(c) != 0 || c == ' '; });
+    return text;
+  };
+  return std::ranges::any_of(one.where, [&](const Field& field) {
+    return std::ranges::any_of(other.kind == DataAccess::Kind::create ? other.values : other.where,
+                               [&](const Field& rival) {
+                                 return rival.name == field.name &&
+                                        rival.value.bytes != field.value.bytes &&
+                                        plain(rival) == plain(field);
+                               });
+  });
+}
+
 bool conflict(const DataUse& own, const DataUse& other, RowMatch rows) {
   if (own.store != other.store || (own.kind == other.kind && own.kind != UseKind::write) ||
       (!own.is_visible && other.kind == UseKind::read))
@@ -172,7 +189,9 @@ bool conflict(const DataUse& own, const DataUse& other, RowMatch rows) {
   if (rows == RowMatch::any_rows) return without_ids(own.object) == without_ids(other.object);
   return own.object == other.object &&
          (own.access == nullptr || other.access == nullptr ||
-          reports::may_meet({own.event, own.access}, {other.event, other.access}));
+          reports::may_meet({own.event, own.access}, {other.event, other.access}) ||
+          selects_other_spelling(*own.access, *other.access) ||
+          selects_other_spelling(*other.access, *own.access));
 }
 
 bool conflicts_with(const DataUse& use, const std::vector<Footprint>& rivals, RowMatch rows) {

@@ -304,6 +304,20 @@ class RacePlanner {
         add(order_for({*earlier, *branch[b]}), stops, false);
       }
     }
+    if (!is_recorded && std::ranges::count(main_, &branch) > 0) add_race_with_other_id(branch);
+  }
+
+  /// One ID may have used up what all compete for, so that no other has taken this branch.
+  void add_race_with_other_id(const Variants& branch) {
+    const Example& first = *branch.front();
+    const std::size_t ids = flows_.load_of(first.request).ids.size();
+    const auto has_first_id = [&](const Example* one) {
+      return one->request.id == first.request.id;
+    };
+    if (ids < 2 || !std::ranges::all_of(branch, has_first_id)) return;
+    Example other = first;
+    other.request.id = first.request.id % ids + 1;
+    add(order_for({first, other}), stops_between(first, first), false);
   }
 
   /// Both run in the state before the cause, such as that with one free place.
