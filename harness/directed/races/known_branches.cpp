@@ -1,5 +1,7 @@
 #include "harness/directed/races/known_branches.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cctype>
 
@@ -56,7 +58,7 @@ std::optional<Branch> KnownBranches::add(std::span<const UnitSummary* const> ali
     const bool is_word =
         std::ranges::all_of(value, [](unsigned char c) { return std::isalpha(c) != 0; });
     if (switches_at(alike, i, place) &&
-        switched_places_.insert(is_word ? place + "=" + value : place).second)
+        switched_places_.insert(is_word ? fmt::format("{}={}", place, value) : place).second)
       branch.values[place] = value;
   }
   return branch.values.empty() ? std::nullopt : std::optional(branch);
