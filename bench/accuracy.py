@@ -39,6 +39,7 @@ CORPUS = Path(__file__).resolve().parent.parent / "tests/accuracy"
 PAGE = Path(__file__).with_name("README.md")
 KNOWN, LOCKS, APPLICATIONS = "Known cases", "Generated locks", "Generated applications"
 GENERATED = {"generated": LOCKS, "applications": APPLICATIONS}  # by their directories
+HIDDEN_RACES = "Programs written to get a false PASS"
 
 
 class NoResult(Exception):
@@ -164,7 +165,7 @@ def all_files() -> list[Path]:
 
 
 def group_of(case: Json) -> str:
-    return GENERATED.get(case["kind"], KNOWN)
+    return {**GENERATED, "hidden-races": HIDDEN_RACES}.get(case["kind"], KNOWN)
 
 
 def selected_cases(options: argparse.Namespace) -> list[Json]:
@@ -233,7 +234,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def report(scores: list[Score], writes_page: bool) -> None:
     counts = {}
-    for title in KNOWN, LOCKS, APPLICATIONS:
+    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS:
         if group := [one for one in scores if group_of(one.case) == title]:
             counts[title] = (application_counts_of if title == APPLICATIONS else counts_of)(group)
             print("", title, *summary_of(group, counts[title]), sep="\n")
