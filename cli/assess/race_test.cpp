@@ -220,8 +220,10 @@ void RaceTest::complete(reports::TestReport& report) const {
   report.experiments = result_.experiments;
   report.overlaps = result_.planned_races;
   report.tested_overlaps = result_.tested_races;
-  const assess::ComparisonScope scope{is_only_check_, options_.compares_data, accepts_all_races(),
-                                      options_.accepted};
+  const assess::ComparisonScope scope{is_only_check_,
+                                      options_.compares_data,
+                                      accepts_all_races(),
+                                      {result_.used_entries.begin(), result_.used_entries.end()}};
   std::ranges::move(assess::comparison_gaps(result_, scope), std::back_inserter(report.gaps));
   const char* const name =
       options_.compares_data ? assess::overlapping_requests : assess::overlaps_under_invariants;
@@ -257,7 +259,7 @@ void RaceTest::report_saved_comparisons(reports::TestReport& report) const {
       report.saved.push_back({path, Result::fails, "still fails"});
     } else if (result_.saved[i] == Status::holds) {
       report.saved.push_back({path, Result::passes,
-                              options_.accepted.empty()
+                              result_.used_entries.empty()
                                   ? "passes at each statement"
                                   : fmt::format("passes{}", reports::apart_from_accepted_data)});
     } else if (result_.saved[i] || job_.shard.count == 1) {

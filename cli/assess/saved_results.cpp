@@ -73,8 +73,8 @@ Gap gap_of_lapse(const SavedRunOfTest& saved, const TestJob& job) {
 
 Gap gap_of_missing_result() {
   return {GapKind::unchecked_saved_run, "the saved run had no result",
-          "Remove the other reasons for UNKNOWN, or raise --budget. If the finding no longer "
-          "applies, delete its directory."};
+          "Remove the other reasons for UNKNOWN, or raise --budget. If its files were edited, "
+          "restore them. If the finding no longer applies, delete its directory."};
 }
 
 void settle_saved_finding(const SavedRunOfTest& saved, reports::SavedFindingResult& result,

@@ -189,6 +189,14 @@ std::string summary_of(const TestReport& report) {
   if (accepted == 0 && report.has_only_saved_runs)
     return "the saved run " +
            (report.saved.empty() ? "shows no bug or risk" : report.saved.front().text);
+  const auto excused = std::ranges::count_if(report.ledger.entries(), [](const auto& one) {
+    return one.first.kind == LedgerKey::Kind::overlap &&
+           one.second.status() == LedgerStatus::excused;
+  });
+  if (accepted == 0 && excused > 0) {
+    return fmt::format("no bugs found in {}; {} accepted", runs,
+                       counted(static_cast<std::uint64_t>(excused), "overlap"));
+  }
   if (accepted == 0) return "no bugs or risks found in " + runs;
   return fmt::format("no bugs found in {}; {} accepted", runs,
                      counted(static_cast<std::uint64_t>(accepted), "risk"));

@@ -122,6 +122,19 @@ TEST_F(DirectedRuns, SLOW_WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedF
               StartsWith("PASS"));
 }
 
+TEST_F(DirectedRuns, OnlyAnAcceptedEntryThatMatchesADifferenceIsReportedAsAccepted) {
+  const std::string accepted =
+      "[accept]\n'not-serializable:hits' = 'a statistic'\n'not-serializable:hitz' = 'a typo'\n";
+  const nlohmann::json result = run_json({"test", app("def handle(n): add('hits')", accepted),
+                                          "--quick", "--faults", "none", "--findings", "none"});
+  EXPECT_EQ(result.at("status"), "pass");
+  EXPECT_THAT(result.at("summary").get<std::string>(),
+              testing::ContainsRegex("^no bugs found in .* overlaps? accepted$"));
+  EXPECT_THAT(result.at("not_tested").dump(),
+              AllOf(HasSubstr("hits (its"), testing::Not(HasSubstr("hitz"))));
+  EXPECT_THAT(result.at("warnings").dump(), HasSubstr("hitz"));
+}
+
 TEST_F(DirectedRuns, SLOW_APassingConfigurationIsComparedOnlyOnRequest) {
   const std::string handler = "def handle(n): add('hits'); call('INCR', 'sum')";
   EXPECT_THAT(result(app(handler, counted)), StartsWith("PASS"));
