@@ -202,12 +202,13 @@ TEST_F(DirectedRuns, SLOW_ARaceInsideOneStatementIsFound) {
   EXPECT_THAT(found.at("cause").get<std::string>(), HasSubstr("while the server executes"));
 }
 
-TEST_F(DirectedRuns, SLOW_ATableThatARequestCreatesCannotPass) {
-  EXPECT_THAT(result(sql_app("CREATE TABLE log (n int);", R"py(
+TEST_F(DirectedRuns, SLOW_ATableThatARequestCreatesIsComparedToo) {
+  const nlohmann::json found = finding(sql_app("CREATE TABLE log (n int);", R"py(
 def handle(n):
-  sql('CREATE TABLE IF NOT EXISTS later (n int)')
-  sql('INSERT INTO later VALUES (1)'); sql('INSERT INTO log VALUES (1)'))py")),
-              AllOf(StartsWith("UNKNOWN"), HasSubstr("later")));
+  sql('CREATE TABLE IF NOT EXISTS later AS SELECT 0 AS n')
+  [(old,)] = sql('SELECT n FROM later')
+  sql(f'UPDATE later SET n = {old + 1}'); sql('INSERT INTO log VALUES (1)'))py"));
+  EXPECT_THAT(field_of_each(found.at("differences"), "object"), ElementsAre("later"));
 }
 
 TEST_F(DirectedRuns, SLOW_ALockOfCheckSetAndVerifyFailsWithTwoStops) {
