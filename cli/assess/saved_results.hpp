@@ -1,5 +1,5 @@
 #pragma once
-// Says what became of each saved finding in a test, and settles its entry in the ledger.
+// Reports the result of each saved finding in a test, and records it in the ledger.
 
 #include <optional>
 #include <string>

@@ -22,7 +22,7 @@ using directed::ReplayedRequest;
 using reports::EndpointStatus;
 using RequestIndices = std::vector<std::size_t>;
 
-/// Each case gets so many of its requests raced, which stand for the others.
+/// The number of requests of each case that are raced. They represent the others.
 constexpr std::size_t least_choices_of_case = 2;
 /// All cases together get so many more, so that a short visit has all its requests raced.
 constexpr std::size_t most_further_choices = 32;

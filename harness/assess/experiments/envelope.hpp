@@ -111,7 +111,7 @@ struct Envelope {
   bool undecided() const;
 };
 
-/// The random Scenario of one seed at one point: where and when a fault strikes is the seed's.
+/// The random Scenario of one seed at one point: the seed decides each fault's target and time.
 Scenario scenario_at(const Scenario& base, const Axis& x, std::int64_t x_value, const Axis& y,
                      std::int64_t y_value, std::uint64_t seed);
 

@@ -25,7 +25,7 @@ unsigned unit_at(const std::string& json, std::size_t at) {
 
 /// RFC 8259 allows a surrogate without its partner (section 8.2), but the parser does not. Python
 /// writes U+DC80 to U+DCFF for bytes that are not UTF-8 (PEP 383), and a browser sends U+FFFD for
-/// any other. Returns whether the text has such bytes. Its length stays, for the places of errors.
+/// any other. Returns whether the text has such bytes. It keeps its length, so error offsets hold.
 bool replace_lone_surrogates(std::string& json) {
   bool has_bytes = false;
   for (std::size_t at = json.find('\\'); at != std::string::npos; at = json.find('\\', at + 2)) {
