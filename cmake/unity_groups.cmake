@@ -205,8 +205,10 @@ lockstep_compile_alone(cli command_line browse/folder_server)
 lockstep_compile_alone(formats syntax/toml_parser)
 lockstep_unity_group(harness/directed orders data_comparison interleavings load_shrinking
   window_search fresh_runs remembered_runs undoing_runs unread_stores expected_data value_pattern)
-lockstep_unity_group(harness/directed/races flows footprint recording unit_summary race_plan)
-lockstep_unity_group(harness/directed/races group_test race_search serial_orders stop_search)
+lockstep_unity_group(harness/directed/races flows footprint recording unit_summary race_plan
+  rivals)
+lockstep_unity_group(harness/directed/races group_test race_search serial_orders stop_search
+  sealed_values)
 lockstep_unity_group(programs/deployment/directed conductor changed_data checked_order data_fields
   directed_cluster job_turns order_runner unit_events)
 lockstep_unity_group(programs/deployment/directed/stores mysql_store mysql_tables postgres_store

@@ -33,6 +33,8 @@ constexpr const char* key_field = "key";
 /// Those with its expiry, and with the place of an element in its list or stream.
 constexpr const char* expiry_field = "expires";
 constexpr const char* position_field = "position";
+/// That with the consumer who has a pending entry of a stream.
+constexpr const char* consumer_field = "pending_for";
 
 /// It replaces each time in the data that lies within the compared units.
 constexpr std::string_view current_time = "(now)";

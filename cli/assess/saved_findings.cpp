@@ -150,7 +150,10 @@ Checked<void> add_loaded_finding(TestJob& job, const std::string& path, FindingN
     trial.conditions = {assess::conditions::simultaneous_starts};
   }
   const bool must_fail = !is_variant && is_unchanged(job, notes, saved, trial.scenario);
-  if (must_fail) trial.seeds = trial.nearby_runs = assess::runs_for_unchanged_finding;
+  if (must_fail) {
+    trial.seeds = assess::seeds_of_unchanged_finding;
+    trial.nearby_runs = assess::nearby_runs_of_unchanged_finding;
+  }
   const bool is_comparison = notes.id == not_serializable_risk;
   (is_comparison ? job.saved_comparisons : job.saved)
       .push_back({path, std::move(notes), std::move(trial), must_fail, is_variant});

@@ -215,6 +215,15 @@ std::vector<UnitStatement> statements_of(const EventLog& log,
   return statements;
 }
 
+bool compares_series(const Outcome& outcome) {
+  const Order order = order_in(outcome.scenario);
+  if (order.compared_from >= order.units.size() || !outcome.record.events) return false;
+  const OrderedUnit& unit = order.units[order.compared_from];
+  const std::vector<LoadEvidence>& loads = outcome.record.events->loads;
+  return !unit.is_job() && unit.step == 0 && unit.load <= loads.size() &&
+         loads[unit.load - 1].steps.size() > 1;
+}
+
 std::vector<std::size_t> starts_of_later_requests(const Outcome& serial, std::size_t unit) {
   const EventLog& log = *serial.record.events;
   const UnitRun& run = log.units->units.at(unit);

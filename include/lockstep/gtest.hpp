@@ -1,8 +1,8 @@
 #pragma once
 // Locks judged in GoogleTest.
 //
-//     TEST(MyLock, ExcludesUnderPauses) {
-//       EXPECT_LOCK_SAFE("my-lock", lockstep::scenario().faults({"gc-pause"}), 200);
+//     TEST(MyLock, ExcludesUnderCrashes) {
+//       EXPECT_LOCK_SAFE("my-lock", lockstep::scenario().faults({"crash"}), 200);
 //     }
 //
 // A failure tells what broke, the story of the lowest seed, the command that plays it again and
@@ -24,7 +24,8 @@ inline ::testing::AssertionResult lock_is(Expected expected, std::string_view lo
 
 }  // namespace lockstep
 
-/// Every property that `lock` claims holds in the runs of seeds 1 to `seeds`.
+/// Every property that `lock` claims holds in the runs of seeds 1 to `seeds`, and none of them
+/// damages the data.
 #define EXPECT_LOCK_SAFE(lock, scenario, seeds) \
   EXPECT_TRUE(::lockstep::lock_is(::lockstep::Expected::safe, lock, scenario, seeds))
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <stdexcept>
 
+#include "core/damage.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/scenario/toml.hpp"
@@ -83,6 +84,16 @@ std::optional<std::uint64_t> lowest_broken(const SweepResult& result) {
     if (seed && (!lowest || *seed < *lowest)) lowest = seed;
   }
   return lowest;
+}
+
+/// A lock that is asserted to be safe must protect the data, whatever it guarantees.
+void count_damage_as_broken(SweepResult& result, ResourcePolicy resource) {
+  for (auto& [name, count] : result.properties) {
+    if (!is_damage(name, resource)) continue;
+    count.broken = count.violated;
+    count.first_broken_seed = count.first_seed;
+    count.open = count.unknown - count.not_tested;
+  }
 }
 
 std::string told(const SweepResult& result) {
@@ -170,6 +181,7 @@ LockJudgement judge_lock(std::string_view lock, const ScenarioBuilder& scenario,
   SweepOptions sweeping;
   sweeping.runs = seeds;
   judgement.result = sweep([&](std::uint64_t seed) { return draw(options, seed); }, sweeping);
+  if (expected == Expected::safe) count_damage_as_broken(judgement.result, options.base.resource);
   const SweepResult& result = judgement.result;
   judgement.as_expected = expected == Expected::safe
                               ? safe(result) && !tested_nothing(options, result)

@@ -51,6 +51,17 @@ TEST(InATest, ASavedFailureIsReusedButNeverOverwritten) {
   std::filesystem::remove_all(folder);
 }
 
+TEST(InATest, ALockThatLosesUpdatesIsNotSafeAlthoughItKeepsItsGuarantees) {
+  const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep failures of data";
+  setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
+  const ScenarioBuilder paused = scenario().faults({"gc-pause"});
+  EXPECT_FALSE(judge_lock("redis-setpx", paused, 40, Expected::violation).as_expected);
+  EXPECT_THAT(judge_lock("redis-setpx", paused, 40).message,
+              HasSubstr("no-lost-update was violated"));
+  EXPECT_LOCK_SAFE("redis-setpx", ScenarioBuilder(paused).resource(ResourcePolicy::same_store), 40);
+  std::filesystem::remove_all(folder);
+}
+
 TEST(InATest, NoSeedsAreNoPass) {
   const LockJudgement judged = judge_lock("my-lock", scenario(), 0);
   EXPECT_FALSE(judged.as_expected);

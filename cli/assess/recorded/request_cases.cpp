@@ -82,7 +82,7 @@ class CaseSorter {
 
   /// Each step takes the member with the most traits that no earlier choice has.
   std::vector<std::size_t> choices_among(const std::vector<std::size_t>& members) const {
-    if (!recording_.replayed[members.front()].may_write()) return {members.front()};
+    if (!recording_.replayed[members.front()].may_write()) return readers_among(members);
     std::map<std::size_t, Traits> rest;
     for (const std::size_t i : members) rest[i] = traits_of(i, members.front());
     add_extremes(rest);
@@ -99,6 +99,27 @@ class CaseSorter {
   }
 
  private:
+  /// The first, and one that asks for something else, which its thread might mix up with that.
+  std::vector<std::size_t> readers_among(const std::vector<std::size_t>& members) const {
+    const std::size_t first = members.front();
+    const auto other = std::ranges::find_if(members, [&](std::size_t i) {
+      return recording_.replayed[i].summary.results() !=
+                 recording_.replayed[first].summary.results() &&
+             !have_same_values(i, first);
+    });
+    return other == members.end() ? std::vector{first} : std::vector{first, *other};
+  }
+
+  bool have_same_values(std::size_t one, std::size_t other) const {
+    const auto sessions_of = [this](std::size_t i) {
+      const auto session = recording_.hints.session.find(recording_.requests[i].number);
+      return session == recording_.hints.session.end() ? directed::LoadNumbers() : session->second;
+    };
+    return sessions_of(one) == sessions_of(other) &&
+           std::ranges::equal(values_[one], values_[other], {}, &RequestValue::value,
+                              &RequestValue::value);
+  }
+
   /// The keys cart:ann and cart:bob are alike if those names were entered.
   std::string without_names(const std::string& key) const {
     deployment::Words parts = deployment::split_at(key, ':');

@@ -49,12 +49,17 @@ std::vector<Scenario> at_todays_statements(const Outcome& outcome) {
   return moved;
 }
 
-/// The programs get the same random bytes, start times and faults. The delays of their threads and
-/// messages are 2%, 4% and so on shorter or longer, as they may be on another machine.
+/// The programs get the same random bytes, start times and faults. The delays of their messages are
+/// 2%, 4% and so on shorter or longer, which moves each later event a little. A second series also
+/// changes the delays of their threads, which can give those another order.
 Scenario with_nearby_timing(Scenario scenario, std::uint64_t number) {
+  constexpr std::uint64_t series = nearby_runs_of_unchanged_finding / 2;
+  const bool changes_threads = number > series;
+  if (changes_threads) number -= series;
   const auto step = static_cast<std::int64_t>(number + number % 2);
   const std::int64_t percent = 100 + (number % 2 == 0 ? step : -step);
-  scenario.step_max = std::max<Duration>(scenario.step_max * percent / 100, 1us);
+  if (changes_threads)
+    scenario.step_max = std::max<Duration>(scenario.step_max * percent / 100, 1us);
   scenario.network.latency_max =
       std::max(scenario.network.latency_max * percent / 100, scenario.network.latency_min);
   return scenario;

@@ -14,8 +14,9 @@ namespace lockstep::assess {
 /// An edit changes the timing, so a race that is still there may need another seed.
 constexpr std::uint64_t seeds_per_saved_finding = 8;
 
-/// If nothing was edited, the bug is still there. It gets this many nearby runs, and as many seeds.
-constexpr std::uint64_t runs_for_unchanged_finding = 32;
+/// If nothing was edited, the bug is still there, so it gets more runs.
+constexpr std::uint64_t nearby_runs_of_unchanged_finding = 64;
+constexpr std::uint64_t seeds_of_unchanged_finding = 32;
 
 struct SavedTrial {
   Scenario scenario;

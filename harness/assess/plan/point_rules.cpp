@@ -238,9 +238,6 @@ std::map<std::string, std::vector<std::string>> groups_of_stores(const Profile& 
   std::map<std::string, std::vector<std::string>> groups;
   for (const std::string& store : profile.stores)
     groups[store.substr(0, store.rfind('-'))].push_back(store);
-  std::erase_if(groups, [&](const auto& group) {
-    return group.second.size() == 1 && profile.mirrored_stores.contains(group.second.front());
-  });
   return groups;
 }
 

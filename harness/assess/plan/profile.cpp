@@ -322,7 +322,6 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   }
   learn_servers(outcome, profile);
   learn_lock(record, profile);
-  profile.mirrored_stores = mirrored_servers(record);
   return profile;
 }
 

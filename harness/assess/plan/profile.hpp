@@ -63,12 +63,11 @@ struct Profile {
   bool has_invariants = false;
   bool uses_resource = false;
   bool has_unreadable_protocol = false;
-  std::vector<std::string> servers{};       // that the programs talk to
-  std::vector<std::string> stores{};        // those of them that may keep locks or data
-  std::vector<std::string> peers{};         // replicas that talk to each other
-  std::set<std::string> lock_stores{};      // empty if no request shows a grant
-  Duration longest_timeout{};               // of a lock function
-  std::set<std::string> mirrored_stores{};  // Identical servers stand for them.
+  std::vector<std::string> servers{};   // that the programs talk to
+  std::vector<std::string> stores{};    // those of them that may keep locks or data
+  std::vector<std::string> peers{};     // replicas that talk to each other
+  std::set<std::string> lock_stores{};  // empty if no request shows a grant
+  Duration longest_timeout{};           // of a lock function
 };
 
 /// `type` has what is known before the run.

@@ -4,8 +4,6 @@
 #include <map>
 #include <ranges>
 
-#include "harness/assess/status/grant_evidence.hpp"
-
 namespace lockstep::assess {
 namespace {
 
@@ -107,29 +105,6 @@ void find_ends_of_broadcasts(const Record& record, std::vector<Point>& points) {
       ends[all[all.size() / 2].visit->point] = all.back().visit->point;
   }
   for (Point& point : points) point.end_of_broadcast = ends[point.name];
-}
-
-std::set<std::string> mirrored_servers(const Record& record) {
-  const std::map<std::string, Position> positions = positions_in(record);
-  std::map<std::string, std::set<std::string>> families;
-  std::set<std::string> special;
-  for (const PointVisit& visit : record.events->visits) {
-    if (!visit.event || !positions.contains(visit.point)) continue;
-    const Event& event = record.events->events[*visit.event];
-    if (positions.at(visit.point) != Position::in_no_broadcast) {
-      families[without_number(event.server)].insert(event.server);
-    } else if (may_change(event) && !visit.is_first_on_connection) {
-      special.insert(event.server);
-    }
-  }
-  std::set<std::string> mirrored;
-  for (const std::set<std::string>& family : std::views::values(families)) {
-    for (const std::string& server : family) {
-      if (server != *family.begin() && server != *family.rbegin() && !special.contains(server))
-        mirrored.insert(server);
-    }
-  }
-  return mirrored;
 }
 
 }  // namespace lockstep::assess

@@ -15,8 +15,4 @@ void find_mirrored_points(const Record& record, std::vector<Point>& points);
 /// Sets Point::end_of_broadcast.
 void find_ends_of_broadcasts(const Record& record, std::vector<Point>& points);
 
-/// The servers that only broadcasts change, except the first and the last of each family. In the
-/// middle of a broadcast, one of those two has got the request, and the other has not.
-std::set<std::string> mirrored_servers(const Record& record);
-
 }  // namespace lockstep::assess

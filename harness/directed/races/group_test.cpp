@@ -96,7 +96,7 @@ class GroupTest::RaceTest {
         compares_data_(state_.compares_data || race.saved),
         runs_(source),
         other_fresh_runs_(state_.fresh),
-        serial_(group.filter_, runs_) {}
+        serial_(group.filter_, runs_, fresh()) {}
   RaceTest(const RaceTest&) = delete;
   RaceTest& operator=(const RaceTest&) = delete;
   ~RaceTest() { state_.experiments += runs_.made_runs() + other_fresh_runs_.made_runs(); }
@@ -120,6 +120,7 @@ class GroupTest::RaceTest {
     if (!is_repeatable(serial_runs.front(), !outcomes.empty())) return std::nullopt;
     check(outcomes, serial_runs.front());
     if (!is_violated() && !needs_fresh_runs_) check(search.run_double_stops(), serial_runs.front());
+    if (!is_violated() && !needs_fresh_runs_) check(search.run_long_stops(), serial_runs.front());
     if (!is_violated() && search.has_missed_stop())
       give_up_on("a request sent other statements than in its serial order");
     if (needs_fresh_runs_) return std::nullopt;
@@ -183,7 +184,7 @@ class GroupTest::RaceTest {
     if (!expected) return false;
     if (std::ranges::includes(state_.noise, expected->unexplained())) return true;
     const Outcome alone = fresh().run_one(serial.scenario);
-    SerialOrders afresh(group_.filter_, fresh());
+    SerialOrders afresh(group_.filter_, fresh(), fresh());
     afresh.compare_stored_headers({serial});
     if (const auto other = has_data(alone) ? afresh.expected_of(alone) : std::nullopt)
       state_.noise.insert(other->varying().begin(), other->varying().end());

@@ -30,7 +30,7 @@ bool Branch::is_taken_by(const UnitSummary& unit) const {
     return value_at(unit, value.first) == value.second;
   };
   return unit.status == status && (kind.empty() || unit.kind == kind) &&
-         std::ranges::includes(unit.writes, writes) &&
+         std::ranges::includes(unit.writes, writes) && std::ranges::includes(unit.loops, loops) &&
          std::ranges::none_of(omitted_changes, is_made) && std::ranges::all_of(values, is_equal);
 }
 
@@ -44,11 +44,14 @@ std::optional<Branch> KnownBranches::add(std::span<const UnitSummary* const> ali
   for (const std::string& write : unit.writes) {
     if (writes_.insert(write).second) branch.writes.insert(write);
   }
+  for (const std::string& loop : unit.loops) {
+    if (loops_.insert(loop).second) branch.loops.insert(loop);
+  }
   for (const std::string& change : i == 0 ? std::set<std::string>() : alike[i - 1]->changes) {
     if (!unit.changes.contains(change) && omitted_changes_.insert(change).second && has_new_kind)
       branch.omitted_changes.insert(change);
   }
-  if (has_new_status || !branch.kind.empty() || !branch.writes.empty() ||
+  if (has_new_status || !branch.kind.empty() || !branch.writes.empty() || !branch.loops.empty() ||
       !branch.omitted_changes.empty())
     return branch;
   if (i == 0 || alike[i - 1]->status != unit.status || alike[i - 1]->writes != unit.writes)

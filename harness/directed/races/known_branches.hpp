@@ -16,6 +16,7 @@ struct Branch {
   std::string status{};
   std::string kind{};  // empty unless every statement counts
   std::set<std::string> writes{};
+  std::set<std::string> loops{};
   std::set<std::string> omitted_changes{};
   std::map<std::string, std::string> values{};
 
@@ -36,6 +37,7 @@ class KnownBranches {
   std::set<std::string> kinds_;
   std::set<std::string> statuses_;
   std::set<std::string> writes_;
+  std::set<std::string> loops_;
   std::set<std::string> omitted_changes_;
   std::set<std::string> switched_places_;
 };

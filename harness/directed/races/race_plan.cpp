@@ -9,6 +9,7 @@
 
 #include "core/sorting.hpp"
 #include "harness/directed/races/minor_data.hpp"
+#include "harness/directed/races/rivals.hpp"
 #include "harness/directed/races/shared_rows.hpp"
 
 namespace lockstep::directed {
@@ -24,40 +25,13 @@ constexpr std::size_t most_triples_of_unit = 2;
 /// The races of a rare branch that needs more flows come last.
 constexpr std::size_t most_flows_of_shared_state = 8;
 
-/// The examples of one branch of a unit, which differ in their IDs.
-using Variants = std::vector<const Example*>;
-
-bool is_same_flow(const OrderedUnit& one, const OrderedUnit& other) {
-  return std::tie(one.request, one.load, one.sender, one.id) ==
-         std::tie(other.request, other.load, other.sender, other.id);
-}
-
-std::size_t stops_between(const Example& one, const Example& other,
-                          RowMatch rows = RowMatch::same_rows) {
-  return stops_of(one.summary.footprint, {other.summary.footprint}, rows).size() +
-         stops_of(other.summary.footprint, {one.summary.footprint}, rows).size();
-}
-
-/// A single conflict needs no stop, but it may lead the later unit into a branch that has more.
-std::size_t weight_of_pair(const Example& one, const Example& other,
-                           RowMatch rows = RowMatch::same_rows) {
-  const Footprint& first = one.summary.footprint;
-  const Footprint& second = other.summary.footprint;
-  const bool conflicts = !conflicts_of(first, {second}, rows).empty();
-  return conflicts ? stops_between(one, other, rows) + 1 : 0;
-}
-
-const Footprint& main_footprint_of(const Example& example) {
-  return example.without_bookkeeping ? *example.without_bookkeeping : example.summary.footprint;
-}
-
 /// The races of two different units, from the most to the least likely to do damage.
 enum class PairRank : std::uint8_t { two_writers, with_reader, rare_branch, only_bookkeeping };
 
 class RacePlanner {
  public:
-  RacePlanner(const Flows& flows, const Recording& recording, bool with_repeats)
-      : flows_(flows), with_repeats_(with_repeats) {
+  RacePlanner(const Flows& flows, const Recording& recording, bool compares_data)
+      : flows_(flows), compares_data_(compares_data) {
     for (const Example& example : recording.examples) {
       if (unit_of(example).is_job() && !example.summary.has_succeeded) continue;
       const auto [known, is_new] =
@@ -75,7 +49,10 @@ class RacePlanner {
     order.units.resize(order.stopped + order.rivals + 1);
     order.compared_from = order.stopped;
     order.late_work = std::max(order.late_work.value_or(0s), flows_.late_work);
+    // The search finds out again whether a longer stop stays within today's leases.
+    order.longest_stop = std::min(order.longest_stop, flows_.order_of({}).longest_stop);
     Race& race = add(with_order(saved.scenario, without_stop(order)), 2, saved.name);
+    race.stops_everywhere = order.units[order.stopped].node == order.units.back().node;
     race.stops_only_first = order.rivals > 1;
     race.saved = number;
   }
@@ -102,6 +79,8 @@ class RacePlanner {
     for (std::size_t i = 0; i < groups_.size(); ++i) numbers_[groups_[i].name] = i;
     add_pairs_on_shared_rows();
     for (const Variants* branch : main_) add_race_after_other_loads(*branch->front());
+    for (const Variants* branch : main_) add_race_of_series(*branch->front());
+    for (const Variants* branch : main_) add_race_on_memory(*branch);
     for (const Variants* branch : paired) add_races_with_jobs(*branch->front());
     for (const Variants* branch : main_) add_triples(*branch->front());
     find_lone_writers();
@@ -119,15 +98,14 @@ class RacePlanner {
   }
 
  private:
-  OrderedUnit unit_of(const Example& example) const {
-    return flows_.units_of(example.request).at(example.position);
-  }
+  OrderedUnit unit_of(const Example& example) const { return directed::unit_of(flows_, example); }
 
   /// The recorded requests to one endpoint are variants of each other.
   std::tuple<std::size_t, std::size_t, std::string> branch_of(const Example& example) const {
     const UnitSummary& summary = example.summary;
     if (!flows_.is_recorded(example.request))
-      return {example.request.load, example.position, summary.kind};
+      return {example.request.load, example.position,
+              fmt::format("{}\n{}", summary.kind, fmt::join(summary.loops, "\n"))};
     return {0, example.position,
             fmt::format("{} {} {}", flows_.name_of(example.request), summary.status,
                         fmt::join(summary.changes, " "))};
@@ -177,59 +155,10 @@ class RacePlanner {
     });
   }
 
-  /// Adds the flow under a number that no other flow has.
-  static OrderedUnit numbered(OrderedUnit flow, std::vector<OrderedUnit>& all) {
-    while (std::ranges::count(all, flow.request, &OrderedUnit::request) > 0) ++flow.request;
-    return all.emplace_back(flow);
-  }
-
-  /// Recorded requests that need the same earlier one work on the same object.
-  std::vector<OrderedUnit> recorded_state_of(const std::vector<Example>& examples) const {
-    std::vector<OrderedUnit> state;
-    for (const Example& example : examples) {
-      if (!flows_.is_recorded(example.request)) continue;
-      std::ranges::set_union(std::exchange(state, {}), example.state, std::back_inserter(state), {},
-                             &OrderedUnit::load, &OrderedUnit::load);
+  Order with_rivals_elsewhere(Order order) const {
+    for (OrderedUnit& rival : std::span(order.units).subspan(order.compared_from + 1)) {
+      if (!rival.is_job()) rival.node = flows_.replicas_for(rival).back();
     }
-    for (std::size_t i = 0; i < state.size(); ++i) state[i].request = i + 1;
-    return state;
-  }
-
-  /// The states of all units, the earlier units of their own flows, and then the units. Returns
-  /// nothing if they cannot overlap, because the load would send them from one sender.
-  std::optional<Order> order_for(const std::vector<Example>& examples) const {
-    std::vector<OrderedUnit> seen;
-    std::vector<OrderedUnit> all = recorded_state_of(examples);
-    for (const Example& example : examples) {
-      if (flows_.is_recorded(example.request)) continue;
-      for (const OrderedUnit& flow : example.state) {
-        if (std::ranges::any_of(seen, [&](const auto& one) { return is_same_flow(one, flow); }))
-          continue;
-        seen.push_back(flow);
-        numbered(flow, all);
-      }
-    }
-    Order order = flows_.order_of(all);
-    std::vector<OrderedUnit> racing;
-    for (const Example& example : examples) {
-      OrderedUnit request = example.request;
-      const auto has_sender = [&](const OrderedUnit& one) {
-        return one.load == request.load && one.sender == request.sender;
-      };
-      // Both must send the same cookies in every order.
-      request.is_detached = flows_.is_recorded(unit_of(example));
-      if (!unit_of(example).is_job() && !request.is_detached &&
-          std::ranges::any_of(racing, has_sender)) {
-        request.sender = request.sender % flows_.load_of(request).senders + 1;
-        if (std::ranges::any_of(racing, has_sender)) return std::nullopt;
-      }
-      const std::vector<OrderedUnit> units = flows_.units_of(numbered(request, all));
-      order.units.insert(order.units.end(), units.begin(),
-                         units.begin() + static_cast<std::ptrdiff_t>(example.position));
-      racing.push_back(units[example.position]);
-    }
-    order.compared_from = order.units.size();
-    order.units.insert(order.units.end(), racing.begin(), racing.end());
     return order;
   }
 
@@ -238,10 +167,10 @@ class RacePlanner {
             bool is_of_one_kind = false) {
     if (!order) return nullptr;
     const OrderedUnit& first = order->units[order->compared_from];
-    for (OrderedUnit& rival : std::span(order->units).subspan(order->compared_from + 1)) {
+    for (const OrderedUnit& rival : std::span(order->units).subspan(order->compared_from + 1)) {
       if (rival.is_job() && rival == first && flows_.replicas_for(rival).size() < 2) return nullptr;
-      if (!rival.is_job()) rival.node = flows_.replicas_for(rival).back();
     }
+    order = with_rivals_elsewhere(*order);
     const Scenario scenario = flows_.scenario_of(*order);
     if (!planned_.insert(order_text(*order)).second) return nullptr;
     for (const OrderedUnit& unit : std::span(order->units).subspan(order->compared_from))
@@ -274,8 +203,8 @@ class RacePlanner {
   void add_repeat(const Example& example) {
     const LoadEvidence& load = flows_.load_of(example.request);
     const bool is_job = unit_of(example).is_job();
-    if (!is_job && (!with_repeats_ || !load.differs_by_request || load.senders < 2)) return;
-    std::optional<Order> order = order_for({example});
+    if (!is_job && (!compares_data_ || !load.differs_by_request || load.senders < 2)) return;
+    std::optional<Order> order = order_for(flows_, {example});
     order->units.emplace_back(OrderedUnit(order->units.back())).is_repeat = !is_job;
     add(order, stops_between(example, example) / 2, true, true);
   }
@@ -286,14 +215,16 @@ class RacePlanner {
     if (!first.summary.footprint.writes() &&
         (is_recorded || std::ranges::count(main_, &branch) == 0))
       return;
-    Race* const race = add(order_for({first, first}), stops_between(first, first) / 2, true, true);
+    Race* const race =
+        add(order_for(flows_, {first, first}), stops_between(first, first) / 2, true, true);
     note_shape_of_own_race(first);
     if (race != nullptr) race->must_succeed = first.summary.has_succeeded && first.position == 0;
     if (stops_between(first, first) == 0 && !is_recorded) return;
     add_repeat(first);
     for (const Example* other : std::span(branch).subspan(is_recorded ? 1 : branch.size())) {
-      add(order_for({*other, *other}), stops_between(*other, *other) / 2, true, true);
-      add(order_for({first, *other}), stops_between(first, *other, RowMatch::any_rows), false);
+      add(order_for(flows_, {*other, *other}), stops_between(*other, *other) / 2, true, true);
+      add(order_for(flows_, {first, *other}), stops_between(first, *other, RowMatch::any_rows),
+          false);
     }
     // An ID may be an argument, such as an amount, and then any two may be the wrong ones.
     for (std::size_t b = 1; b < branch.size(); ++b) {
@@ -301,7 +232,7 @@ class RacePlanner {
         const std::size_t stops = stops_between(*earlier, *branch[b]);
         if (earlier->request.id == branch[b]->request.id || stops == 0) continue;
         shapes_.insert(shape_of(*earlier, *branch[b]));
-        add(order_for({*earlier, *branch[b]}), stops, false);
+        add(order_for(flows_, {*earlier, *branch[b]}), stops, false);
       }
     }
     if (!is_recorded && std::ranges::count(main_, &branch) > 0) add_race_with_other_id(branch);
@@ -317,7 +248,7 @@ class RacePlanner {
     if (ids < 2 || !std::ranges::all_of(branch, has_first_id)) return;
     Example other = first;
     other.request.id = first.request.id % ids + 1;
-    add(order_for({first, other}), stops_between(first, first), false);
+    add(order_for(flows_, {first, other}), stops_between(first, first), false);
   }
 
   /// Both run in the state before the cause, such as that with one free place.
@@ -330,65 +261,8 @@ class RacePlanner {
         is_alike ? stops_between(*cause, *cause) : stops_between(*cause, example);
     if (stops == 0 && !(is_alike && stops_between(*cause, example) > 0)) return;
     const bool is_symmetric = is_alike && cause->request.id == example.request.id;
-    add(order_for({*cause, example}), stops, is_symmetric, is_alike);
+    add(order_for(flows_, {*cause, example}), stops, is_symmetric, is_alike);
     if (is_alike) add_repeat(*cause);
-  }
-
-  /// The rival gets the other unit's object, if its load has that ID too.
-  std::optional<Example> aimed_at(Example rival, const Example& other) const {
-    const std::vector<std::string>& ids = flows_.load_of(rival.request).ids;
-    const auto id = std::ranges::find(ids, flows_.id_of(other.request));
-    if (id == ids.end()) return std::nullopt;
-    const std::string own = flows_.id_of(rival.request);
-    for (OrderedUnit& flow : rival.state) {
-      const std::vector<std::string>& choices = flows_.load_of(flow).ids;
-      const auto choice = std::ranges::find(choices, *id);
-      if (flows_.id_of(flow) == own && choice != choices.end())
-        flow.id = static_cast<std::size_t>(choice - choices.begin()) + 1;
-    }
-    rival.request.id = static_cast<std::size_t>(id - ids.begin()) + 1;
-    return rival;
-  }
-
-  /// Of the variants of two recorded requests that use these rows, those that need the fewest
-  /// earlier requests.
-  std::vector<Example> recorded_pair_of(const Variants& one, const Variants& other,
-                                        RowMatch rows) const {
-    std::vector<Example> pair;
-    for (const Example* a : one) {
-      for (const Example* b : other) {
-        if (weight_of_pair(*a, *b, rows) > 0 &&
-            (pair.empty() || recorded_state_of({*a, *b}).size() < recorded_state_of(pair).size()))
-          pair = {*a, *b};
-      }
-    }
-    if (!pair.empty() && !pair[1].summary.footprint.writes()) std::swap(pair[0], pair[1]);
-    return pair;
-  }
-
-  /// The variant against a request of the other branch with the same ID; empty if there is none.
-  std::vector<Example> pair_with_id_of(const Example& unit, const Variants& other) const {
-    std::optional<Example> aimed = aimed_at(*other.front(), unit);
-    if (!aimed) return {};
-    for (const Example* variant : other) {
-      if (variant->request.id == aimed->request.id) aimed->summary = variant->summary;
-    }
-    return {unit, std::move(*aimed)};
-  }
-
-  /// Of the variants of two written requests, those with the most in common. Empty if they never
-  /// use the same rows.
-  static std::vector<Example> closest_pair_of(const Variants& one, const Variants& other) {
-    std::vector<Example> pair;
-    std::size_t weight = 0;
-    for (const Example* a : one) {
-      for (const Example* b : other) {
-        if (weight_of_pair(*a, *b) <= weight) continue;
-        pair = {*a, *b};
-        weight = weight_of_pair(*a, *b);
-      }
-    }
-    return pair;
   }
 
   static PairRank rank_of(const std::vector<Example>& pair, bool is_rare) {
@@ -407,13 +281,14 @@ class RacePlanner {
     if (weight_of_pair(*one.front(), *other.front(), RowMatch::any_rows) == 0) return;
     if (!flows_.is_recorded(one.front()->request) && !flows_.is_recorded(other.front()->request)) {
       // Each ID has its own data, in which a race may do no harm, as with a free order.
-      for (const Example* unit : one) add_pair(pair_with_id_of(*unit, other), false, is_rare);
-      if (!aimed_at(*other.front(), *one.front()))
+      for (const Example* unit : one)
+        add_pair(pair_with_id_of(flows_, *unit, other), false, is_rare);
+      if (!aimed_at(flows_, *other.front(), *one.front()))
         add_pair(closest_pair_of(one, other), false, is_rare);
       return;
     }
     for (const RowMatch rows : {RowMatch::any_rows, RowMatch::same_rows})
-      add_pair(recorded_pair_of(one, other, rows), true, is_rare);
+      add_pair(recorded_pair_of(flows_, one, other, rows), true, is_rare);
   }
 
   /// Two units that only write back what they have read leave nothing for each other to notice.
@@ -422,7 +297,8 @@ class RacePlanner {
     if (!is_recorded) shapes_.insert(shape_of(pair[0], pair[1]));
     const PairRank rank = rank_of(pair, is_rare);
     if ((rank == PairRank::only_bookkeeping && only_refresh_alike(pair[0], pair[1])) ||
-        add(order_for(pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) == nullptr)
+        add(order_for(flows_, pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) ==
+            nullptr)
       return;
     PairRank& known = ranks_.try_emplace(last_name_, rank).first->second;
     known = std::min(known, rank);
@@ -447,7 +323,7 @@ class RacePlanner {
     const auto branch = branch_numbers_.find(branch_of(unit));
     if (branch == branch_numbers_.end() || unit_of(unit).is_job()) return;
     const Example& first = *branches_[branch->second].front();
-    further_units_.emplace_back(unit).state = aimed_at(first, unit).value_or(first).state;
+    further_units_.emplace_back(unit).state = aimed_at(flows_, first, unit).value_or(first).state;
   }
 
   /// Its rival is the next request of its load with the same ID.
@@ -478,7 +354,7 @@ class RacePlanner {
       const std::size_t stops = stops_between(*all[a], *all[b]);
       if (stops > 0 && !is_same_flow(all[a]->request, all[b]->request) &&
           shapes_.insert(conflict_shape_of(units[a], units[b])).second)
-        add(order_for({*all[a], *all[b]}), stops, false);
+        add(order_for(flows_, {*all[a], *all[b]}), stops, false);
     }
   }
 
@@ -488,7 +364,7 @@ class RacePlanner {
     const bool is_recorded = flows_.is_recorded(unit.request);
     const std::size_t known = unit.state.size();
     for (const Variants* branch : main_) {
-      const Example other = aimed_at(*branch->front(), unit).value_or(*branch->front());
+      const Example other = aimed_at(flows_, *branch->front(), unit).value_or(*branch->front());
       const bool comes_before = is_recorded ? other.request.load < unit.request.load
                                             : other.request.load != unit.request.load;
       if (!comes_before || flows_.is_recorded(other.request) != is_recorded ||
@@ -506,7 +382,43 @@ class RacePlanner {
                        unit.state.end());
     }
     const std::size_t stops = stops_between(unit, unit) / 2;
-    if (unit.state.size() > known && stops > 0) add(order_for({unit, unit}), stops, true, true);
+    if (unit.state.size() > known && stops > 0)
+      add(order_for(flows_, {unit, unit}), stops, true, true);
+  }
+
+  /// A step may send back what an earlier one has read, as the form of an editor does.
+  void add_race_of_series(const Example& step) {
+    if (!compares_data_ || unit_of(step).step < 2 || step.summary.changes.empty()) return;
+    Example whole = step;
+    whole.position = 0;
+    std::optional<Order> order = order_for(flows_, {whole, whole});
+    if (!order) return;
+    for (OrderedUnit& unit : std::span(order->units).subspan(order->compared_from)) unit.step = 0;
+    add(order, 1, true, true);
+  }
+
+  /// Two threads may mix up their requests in memory, even if they use different data or only read.
+  /// That shows only if the requests differ, so the rival is a variant that does something else.
+  void add_race_on_memory(const Variants& branch) {
+    const Example& first = *branch.front();
+    const auto differs = [&](const Example* other) {
+      const bool is_other_request =
+          other->request.load != first.request.load || other->request.id != first.request.id;
+      return is_other_request && other->summary.results() != first.summary.results();
+    };
+    const auto other = std::ranges::find_if(branch, differs);
+    const std::size_t statements = first.summary.footprint.statements.size();
+    if (other == branch.end() || unit_of(first).is_job()) return;
+    const std::optional<Order> order = order_for(flows_, {first, **other});
+    if (!order) return;
+    add(order, statements, true);
+    planned_race(*order).stops_everywhere = true;
+  }
+
+  Race& planned_race(const Order& order) {
+    std::vector<Race>& races = groups_[numbers_.at(name_of_group(order))].races;
+    return *std::ranges::find(races, flows_.scenario_of(with_rivals_elsewhere(order)),
+                              &Race::scenario);
   }
 
   /// A job can begin while its own request is still open, or follow a rival at once.
@@ -523,10 +435,10 @@ class RacePlanner {
                    {request->front()->summary.footprint, job.summary.footprint})
               .size();
       if (stops == 0) continue;
-      std::optional<Order> order = order_for({unit});
+      std::optional<Order> order = order_for(flows_, {unit});
       order->units.push_back(unit_of(job));
       if (request->front() == &unit) add(order, stops, true);
-      order = order_for({unit, *request->front()});
+      order = order_for(flows_, {unit, *request->front()});
       if (order) order->units.push_back(unit_of(job));
       add(order, stops + serial_experiments, true);
     }
@@ -550,13 +462,13 @@ class RacePlanner {
             conflicts_of(main_footprint_of(*early), {main_footprint_of(*late)}).empty())
           continue;
         if (++count <= most_triples_of_unit)
-          add(order_for({unit, *early, *late}), 1 + serial_experiments, true);
+          add(order_for(flows_, {unit, *early, *late}), 1 + serial_experiments, true);
       }
     }
   }
 
   const Flows& flows_;
-  const bool with_repeats_;
+  const bool compares_data_;
   std::vector<Variants> branches_;
   std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> branch_numbers_;
   std::vector<Example> further_units_;
@@ -584,8 +496,8 @@ std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch) {
 }
 
 RacePlan plan_races(const Flows& flows, const Recording& recording,
-                    const std::vector<SavedRace>& saved, bool with_repeats) {
-  RacePlanner planner(flows, recording, with_repeats);
+                    const std::vector<SavedRace>& saved, bool compares_data) {
+  RacePlanner planner(flows, recording, compares_data);
   for (std::size_t i = 0; i < saved.size(); ++i) planner.add_saved(saved[i], i);
   return std::move(planner).plan();
 }

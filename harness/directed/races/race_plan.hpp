@@ -17,6 +17,7 @@ struct Race {
   Scenario scenario;
   bool stops_only_first = false;  // Otherwise each unit is stopped in turn.
   bool is_of_one_kind = false;    // Both units have the same code.
+  bool stops_everywhere = false;  // on one replica, because the units may share any variable
   bool must_succeed = false;      // The first unit has succeeded in this state.
   std::size_t expected_experiments = 0;
   std::optional<std::size_t> saved{};  // which of the saved findings it repeats
@@ -41,9 +42,9 @@ struct SavedRace {
 };
 
 /// The saved scenarios come first. A load never sends the same request twice, so its invariants may
-/// rely on that, and only a comparison gets `with_repeats`.
+/// rely on that, and only a comparison has such races.
 RacePlan plan_races(const Flows& flows, const Recording& recording,
-                    const std::vector<SavedRace>& saved, bool with_repeats);
+                    const std::vector<SavedRace>& saved, bool compares_data);
 
 std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch);
 

@@ -11,6 +11,7 @@
 #include "core/without_ids.hpp"
 #include "harness/directed/races/blind_cycles.hpp"
 #include "harness/directed/races/recording.hpp"
+#include "harness/directed/races/sealed_values.hpp"
 #include "harness/directed/races/unit_effects.hpp"
 
 namespace lockstep::directed {
@@ -84,6 +85,15 @@ void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::
   });
 }
 
+/// Two visitors may well see the same page before either of them saves it.
+void drop_responses_of_early_steps(Data& data, const Outcome& outcome) {
+  const std::size_t load = compared_units(outcome).front().unit.load;
+  const std::string last = std::to_string(outcome.record.events->loads[load - 1].steps.size());
+  std::erase_if(data, [&](const DataItem& item) {
+    return item.object == responses_object && item.fields.at("step") != last;
+  });
+}
+
 std::set<std::string> key_names_in(const Outcome& outcome) {
   std::set<std::string> names;
   for (const DataItem& item : unit_log_of(outcome).data) {
@@ -138,6 +148,7 @@ Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& 
   std::erase_if(data, [&](const DataItem& item) {
     return item.object == responses_object && refused.contains(item.fields.at(request_field));
   });
+  if (compares_series(outcome)) drop_responses_of_early_steps(data, outcome);
   Data changes = filter_.changes_in(data, period_of(outcome));
   // A request that is refused may still extend its session.
   if (!refused.empty()) drop_extensions(changes, outcome, refused);
@@ -306,6 +317,7 @@ std::vector<SerialOrders::Allowed> SerialOrders::orders_of_whole_requests(
     return stops;
   };
   std::vector<Allowed> orders;
+  if (compares_series(interleaved)) return orders;
   for (Order order : serial_orders_of(order_in(interleaved.scenario))) {
     const Outcome serial = runs_->run_one(with_order(interleaved.scenario, order));
     order.stopped = order.compared_from;
@@ -330,6 +342,9 @@ Comparison SerialOrders::compare(const Outcome& interleaved, const Order& race) 
   found.blind.insert(filter_.ignored().begin(), filter_.ignored().end());
   std::erase_if(found.blind, [this](const std::string& name) { return filter_.accepts(name); });
   found.differences = cycles_on(found.blind, interleaved);
+  if (found.differences.empty() && !found.blind.empty() &&
+      has_mixed_reads(interleaved, race, *runs_))
+    found.differences = differences_in_sealed_values(found.blind, interleaved.scenario, *fresh_);
   if (!found.differences.empty()) found.status = Status::violated;
   return found;
 }

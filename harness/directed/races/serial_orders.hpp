@@ -25,9 +25,9 @@ struct Comparison {
 
 class SerialOrders {
  public:
-  /// `runs` should remember its outcomes.
-  SerialOrders(DataFilter filter, Experiments& runs)
-      : filter_(std::move(filter)), runs_(&runs), repeats_(&runs) {}
+  /// Both should remember their outcomes. `runs` may be a batch.
+  SerialOrders(DataFilter filter, Experiments& runs, Experiments& fresh)
+      : filter_(std::move(filter)), runs_(&runs), repeats_(&runs), fresh_(&fresh) {}
 
   /// The same comparison, as if the user accepted nothing.
   SerialOrders without_accepted() const;
@@ -73,6 +73,7 @@ class SerialOrders {
   DataFilter filter_;
   Experiments* runs_;
   Experiments* repeats_;
+  Experiments* fresh_;
   std::vector<std::string> counters_;  // the Redis keys that give IDs, as in Order::counters
   std::set<std::string> headers_;
   std::set<std::string> not_compared_;

@@ -10,7 +10,41 @@
 namespace lockstep::directed {
 namespace {
 
-constexpr std::size_t most_double_stops = 64;
+/// Senders and common servers, such as gunicorn, give up on a request after 30 s.
+constexpr Duration longest_wait_for_lock = 25s;
+
+bool is_acquire(const LockOperation& lock) {
+  return lock.kind == LockOperation::Kind::acquire;
+}
+
+bool rival_waits_for_lock(const Outcome& outcome, const Order& order) {
+  const UnitLog& log = unit_log_of(outcome);
+  const UnitRun& rival = log.units[order.stopped + 1];
+  return log.stop && rival.to > log.resumed &&
+         std::ranges::any_of(rival.events, [&](std::size_t index) {
+           const Event& event = outcome.record.events->events[index];
+           return event.sent < log.resumed && std::ranges::any_of(event.locks, is_acquire) &&
+                  (event.replied > log.resumed || is_failed_write(event));
+         });
+}
+
+/// How long the unit can stay at its stop, and safely keep its locks. A key or a row without a
+/// visible lease may have one that only the program knows.
+Duration time_with_locks(const Outcome& outcome, const Order& order) {
+  const EventLog& log = *outcome.record.events;
+  const WorldTime stop = log.visits[*log.units->stop].at;
+  Duration longest = longest_wait_for_lock;
+  for (const std::size_t index : log.units->units[order.stopped].events) {
+    const Event& event = log.events[index];
+    for (const LockOperation& lock : event.locks) {
+      const bool can_expire =
+          lock.scope == LockOperation::Scope::key || lock.scope == LockOperation::Scope::row;
+      if (event.sent < stop && is_acquire(lock) && lock.succeeded && can_expire)
+        longest = std::min(longest, (event.sent + lock.lease - stop) * 4 / 5);
+    }
+  }
+  return std::chrono::floor<std::chrono::milliseconds>(longest);
+}
 
 }  // namespace
 
@@ -67,10 +101,33 @@ void StopSearch::run_stops(const Outcome& serial, std::vector<Outcome>& outcomes
       const UnitRun& rival = log.units[order.stopped + 1];
       if (!stop.is_inside && !rival.was_refused && rival.to <= log.resumed)
         role.passed.push_back(stop);
+      if (order.rivals == 1 && rival_waits_for_lock(outcome, order) &&
+          time_with_locks(outcome, order) > order.longest_stop)
+        role.with_long_stops.emplace_back(order).longest_stop = time_with_locks(outcome, order);
     }
   }
   roles_.push_back(std::move(role));
   run_on_one_replica(order, unit, rivals, outcomes);
+}
+
+/// The steps have their own races. A series adds only that a step relies on what earlier ones read.
+void StopSearch::run_between_steps(const Outcome& serial, std::vector<Outcome>& outcomes) {
+  Order order = order_in(serial.scenario);
+  order.stopped = order.compared_from;
+  order.rivals = 1;
+  const Footprint unit = footprint_of(serial, order.stopped);
+  const std::vector<Footprint> rivals{footprint_of(serial, order.stopped + 1)};
+  for (const std::size_t start : starts_of_later_requests(serial, order.stopped)) {
+    Footprint earlier = unit;
+    earlier.statements.resize(start);
+    if (conflicts_of(earlier, rivals).empty()) continue;
+    for (FootprintStatement& statement : earlier.statements)
+      std::erase_if(statement.uses,
+                    [](const DataUse& use) { return use.kind == DataUse::Kind::read; });
+    if (!conflicts_of(earlier, rivals).empty()) return;
+    order.stop = unit.statements[start].place;
+    outcomes.push_back(runs_.run_one(with_order(serial.scenario, order)));
+  }
 }
 
 /// Threads also share memory, connections and mutexes, which no statement shows. So the unit also
@@ -93,6 +150,8 @@ void StopSearch::run_on_one_replica(Order order, const Footprint& unit,
     stops.insert({0, i});
     break;
   }
+  for (std::size_t i = 0; race_.stops_everywhere && i < unit.statements.size(); ++i)
+    stops.insert(i);
   for (const std::size_t stop : stops) {
     order.stop = unit.statements[stop].place;
     if (single_threaded_.contains(group) || !order.has_stop()) return;
@@ -108,7 +167,8 @@ void StopSearch::run_on_one_replica(Order order, const Footprint& unit,
 std::vector<Outcome> StopSearch::run_single_stops() {
   std::vector<Outcome> outcomes;
   for (const Outcome& serial : serial_runs_) {
-    if (is_stopped_in(order_in(serial.scenario))) run_stops(serial, outcomes);
+    if (!is_stopped_in(order_in(serial.scenario))) continue;
+    compares_series(serial) ? run_between_steps(serial, outcomes) : run_stops(serial, outcomes);
   }
   return outcomes;
 }
@@ -129,12 +189,36 @@ std::vector<Outcome> StopSearch::run_double_stops() {
       for (const Outcome& serial : serial_runs_)
         std::ranges::move(rivals_in(serial, order.units[order.stopped + 1]),
                           std::back_inserter(stopped));
+      // What the unit has sent before its stop comes first wherever the rival stops.
+      for (Footprint& one : stopped) {
+        const auto rest = std::ranges::find(one.statements, stop, &FootprintStatement::place);
+        if (rest != one.statements.end()) one.statements.erase(one.statements.begin(), rest);
+      }
       for (const UnitStatement& second :
            stops_of(footprint_of(single, order.stopped + 1), stopped)) {
-        if (second.is_inside || outcomes.size() == most_double_stops) continue;
+        if (second.is_inside || CancellationScope::is_cancelled()) continue;
         order.rival_stop = second;
         outcomes.push_back(runs_.run_one(with_order(race_.scenario, order)));
       }
+    }
+  }
+  return outcomes;
+}
+
+std::vector<Outcome> StopSearch::run_long_stops() {
+  std::vector<Outcome> outcomes;
+  for (const Role& role : roles_) {
+    for (const Order& order : role.with_long_stops) {
+      Outcome outcome = runs_.run_one(with_order(race_.scenario, order));
+      if (!has_data(outcome)) {
+        outcomes.push_back(std::move(outcome));
+        break;
+      }
+      const UnitLog& log = unit_log_of(outcome);
+      // A rival that goes on waiting, or gives up, does so at the other stops too.
+      const UnitRun& rival = log.units[order.stopped + 1];
+      if (rival.was_refused || rival.to > log.resumed) break;
+      if (!log.units[order.stopped].was_refused) outcomes.push_back(std::move(outcome));
     }
   }
   return outcomes;

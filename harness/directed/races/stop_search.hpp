@@ -22,6 +22,10 @@ class StopSearch {
   std::vector<Outcome> run_single_stops();
   /// Wherever a rival has got past the stopped unit, it also stops, and lets that unit end first.
   std::vector<Outcome> run_double_stops();
+  /// Wherever a rival has waited for a lock, the stop outlasts its patience, but no lease. A
+  /// request that then fails has done so because of the delay, so it returns only the runs without
+  /// one.
+  std::vector<Outcome> run_long_stops();
   /// Whether a unit has left out a statement that conflicts with its rivals in its serial order.
   bool has_missed_stop() const { return has_missed_stop_; }
 
@@ -30,11 +34,13 @@ class StopSearch {
   struct Role {
     Order order;
     std::vector<UnitStatement> passed{};
+    std::vector<Order> with_long_stops{};  // for those at which they wait for a lock
   };
 
   bool is_stopped_in(const Order& serial) const;
   std::vector<Footprint> rivals_in(const Outcome& outcome, const OrderedUnit& stopped) const;
   void run_stops(const Outcome& serial, std::vector<Outcome>& outcomes);
+  void run_between_steps(const Outcome& serial, std::vector<Outcome>& outcomes);
   void run_on_one_replica(Order order, const Footprint& unit, const std::vector<Footprint>& rivals,
                           std::vector<Outcome>& outcomes);
 

@@ -66,6 +66,23 @@ void mark_last_replacements(Data& data) {
   }
 }
 
+/// Which worker takes an entry depends on chance. It counts only if other data names that worker.
+void drop_unnamed_consumers(Data& data) {
+  const auto has_consumer = [](const DataItem& item) {
+    return item.is_of_key && item.fields.contains(consumer_field);
+  };
+  if (std::ranges::none_of(data, has_consumer)) return;
+  std::set<std::string> named;
+  for (const DataItem& item : data) {
+    if (has_consumer(item) || item.count < 0) continue;
+    for (const std::string& value : std::views::values(item.fields)) named.insert(value);
+  }
+  for (DataItem& item : data) {
+    if (has_consumer(item) && !named.contains(item.fields.at(consumer_field)))
+      item.fields.erase(consumer_field);
+  }
+}
+
 DataItem message_item(const Event& event, const std::string& channel) {
   std::string message = event.protocol == Protocol::redis ? "" : event.statement;
   for (const Datum& word : event.parameters) message += (message.empty() ? "" : " ") + word.bytes;
@@ -134,6 +151,7 @@ std::set<std::string> headers_differing_between(const Outcome& one, const Outcom
 Data effects_of(const Outcome& outcome, const std::set<std::string>& headers) {
   Data data = unit_log_of(outcome).data;
   mark_last_replacements(data);
+  drop_unnamed_consumers(data);
   std::map<std::pair<WorldTime, std::size_t>, const Event*> messages;  // in the order of delivery
   for (const UnitRun& run : units_from_comparison_on(outcome)) {
     const EventLog& log = *outcome.record.events;

@@ -41,7 +41,8 @@ void add_statement(const Event& event, const std::set<std::string>& written, Uni
     if (!written.contains(object)) continue;
     const std::string statement = fmt::format(
         "{} {}", is_sql(event.protocol) ? without_ids(event.shape) : event.name, access.has_effect);
-    summary.statements.emplace(object, statement);
+    if (!summary.statements.emplace(object, statement).second && &access == &event.accesses.front())
+      summary.loops.insert(fmt::format("{} {}", object, statement));
     if (access.writes()) summary.writes.insert(fmt::format("{} {}", object, statement));
     if (!takes_effect(access)) continue;
     summary.changes.insert(fmt::format("{} {}", static_cast<int>(access.kind), object));
@@ -56,6 +57,12 @@ void add_statement(const Event& event, const std::set<std::string>& written, Uni
 }
 
 }  // namespace
+
+std::map<std::string, std::string> UnitSummary::results() const {
+  std::map<std::string, std::string> all = values;
+  all.erase(request_field);
+  return all;
+}
 
 bool Background::has(const Event& event) const {
   return (!event.unit || event.attribution == Attribution::only_request) &&

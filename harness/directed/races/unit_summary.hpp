@@ -41,10 +41,14 @@ struct UnitSummary {
   std::set<std::pair<std::string, std::string>> statements{};  // of that kind, after their objects
   std::string status{};
   std::set<std::string> writes{};               // those of the statements that try to change data
+  std::set<std::string> loops{};                // those that it sends more than once
   std::set<std::string> changes{};              // the ways in which it has changed each object
   std::map<std::string, std::string> values{};  // that it has written or answered, by their places
   Footprint footprint{};
   bool has_succeeded = false;
+
+  /// Its values, without the number of its request.
+  std::map<std::string, std::string> results() const;
 };
 
 /// One for each unit of the order, from Order::compared_from on. Statements on data that is never

@@ -173,10 +173,11 @@ class RareTiming(unittest.TestCase):
         return subprocess.run([self.lockstep, *arguments], cwd=directory, env=variables, text=True,
                               user=user, group=user, capture_output=True).stdout
 
-    def save_finding(self, command):
+    def save_finding(self, command, seed):
         """A long search would find the unlucky moment. This takes it from a run instead."""
         (self.first / "unlucky").write_text(f"{1000:04} {0:020}")
-        self.run_in(self.first, "run", command, "-d", "2s", "--clients", "2", "-o", "../run")
+        self.run_in(self.first, "run", command, "-d", "2s", "--clients", "2", "--seed", str(seed),
+                    "-o", "../run")
         logs = "".join(log.read_text() for log in sorted(self.top.glob("run/node.client-*.log")))
         ticket, moment = re.search(r"refused (\d+) (\d+)", logs).groups()
         (self.first / "unlucky").write_text(f"{ticket:0>4} {moment:0>20}")
@@ -201,16 +202,26 @@ class RareTiming(unittest.TestCase):
         return json.loads(self.run_in(checkout, "test", "lockstep-findings", "-j1", "--json",
                                       path=path, user=user))
 
-    def test_a_saved_finding_fails_on_other_machines(self):
+    def test_a_finding_of_seed_1_fails_on_other_machines(self):
+        self.check_other_machines(1)
+
+    def test_a_finding_of_seed_2_fails_on_other_machines(self):
+        self.check_other_machines(2)
+
+    def test_a_finding_of_seed_3_fails_on_other_machines(self):
+        self.check_other_machines(3)
+
+    def check_other_machines(self, seed):
         file, text, build, command = WORKERS[LANGUAGE]
         (self.first / file).write_text(text)
         subprocess.run(build, shell=True, cwd=self.first, check=True)
-        self.save_finding(command)
+        self.save_finding(command, seed)
         path = self.path_with_wrapper(command.split()[0])
         for checkout in CHECKOUTS:
             with self.subTest(checkout):
                 result = self.result_in(self.top / checkout, path)
-                print(f"{LANGUAGE} in {checkout}: {result['status']} in {result['runs']} runs")
+                print(f"{LANGUAGE}, seed {seed}, {checkout}: {result['status']},",
+                      f"{result['runs']} runs")
                 self.assertEqual(result["status"], "bug", result["summary"])
                 self.assertEqual([one["result"] for one in result["saved_findings"]], ["fails"])
 

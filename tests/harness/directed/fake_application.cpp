@@ -4,6 +4,7 @@
 
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
+#include "core/random.hpp"
 #include "harness/directed/orders.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -117,6 +118,7 @@ class FakeRun {
     if (unit < order_.compared_from) return;
     units_->data.push_back({std::string(responses_object),
                             {{request_field, request_label(run.unit)}, {"status", run.status}}});
+    if (bodies_.contains(unit)) units_->data.back().fields["body"] = bodies_[unit];
   }
 
   void check_invariant() {
@@ -213,6 +215,7 @@ class FakeRun {
   std::map<std::string, std::size_t> locks_;              // their grants
   std::map<std::string, std::uint32_t> steps_;            // how often each was reached
   std::vector<std::optional<std::size_t>> transactions_;  // the open one of each unit
+  std::map<std::size_t, std::string> bodies_;             // by unit
   std::int64_t succeeded_ = 0;
 };
 
@@ -236,13 +239,26 @@ std::size_t FakeRequest::load() const {
   return run_.order_.units[unit_].load;
 }
 
+std::int64_t FakeRequest::random() {
+  Random stream = Random(seed(), run_.order_.units[unit_].node)
+                      .fork(static_cast<std::uint64_t>(++memory()["random numbers"]));
+  return stream.between(1'000'000'000'000'000, 2'000'000'000'000'000);
+}
+
+void FakeRequest::answer(std::int64_t value) {
+  run_.bodies_[unit_] = std::to_string(value);
+}
+
 FakeData& FakeRequest::memory() {
   return run_.memory_[run_.order_.units[unit_].node];
 }
 
 std::int64_t FakeRequest::get(const std::string& key) {
-  run_.access(unit_, "GET", DataAccess::Kind::read, key).result.columns = {"value"};
-  return run_.data_.contains(key) ? run_.data_[key] : 0;
+  EventResult& result = run_.access(unit_, "GET", DataAccess::Kind::read, key).result;
+  const std::int64_t value = run_.data_.contains(key) ? run_.data_[key] : 0;
+  result.columns = {"value"};
+  result.rows = {{{Datum::Type::number, std::to_string(value)}}};
+  return value;
 }
 
 void FakeRequest::set(const std::string& key, std::int64_t value) {

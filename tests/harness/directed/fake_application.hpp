@@ -31,6 +31,10 @@ class FakeRequest {
   /// The milliseconds since 1970.
   std::int64_t clock() const;
   std::size_t load() const;
+  /// From the replica's stream, which depends on the seed. A batch does not rewind it.
+  std::int64_t random();
+  /// Sets the body of the response.
+  void answer(std::int64_t value);
   /// That of the replica, which a batch does not undo.
   FakeData& memory();
 

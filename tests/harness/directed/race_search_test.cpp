@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "core/cancellation.hpp"
-#include "tests/harness/directed/fake_application.hpp"
+#include "tests/harness/directed/race_results.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -13,51 +13,6 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using tests::FakeApplication;
 using tests::FakeRequest;
-
-RaceResult compare(FakeApplication& app, RaceOptions options = {}) {
-  options.longest_stop = 2s;
-  return find_races(app.busy_run(), options, app);
-}
-
-RaceResult compare(tests::FakeHandler handler, std::vector<std::string> accepted = {}) {
-  FakeApplication app(std::move(handler));
-  app.has_batches = true;
-  return compare(app, {.accepted = std::move(accepted)});
-}
-
-std::vector<std::string> differing_objects(const RaceResult& result) {
-  std::vector<std::string> objects;
-  for (const RaceFinding& finding : result.findings) {
-    for (const DataDifference& one : finding.differences) objects.push_back(one.object);
-  }
-  return objects;
-}
-
-std::vector<std::string> entries_of(const RaceResult& result) {
-  std::vector<std::string> entries;
-  std::ranges::transform(result.findings, std::back_inserter(entries), accepted_entry_of);
-  return entries;
-}
-
-/// The kinds of gap of the overlaps that were not tested.
-std::vector<GapKind> obstacles_in(const RaceResult& result) {
-  std::vector<GapKind> kinds;
-  for (const auto& [key, entry] : result.ledger.entries()) {
-    if (entry.status() == LedgerStatus::not_tested)
-      kinds.push_back(entry.obstacle ? entry.obstacle->kind : GapKind::open_entry);
-  }
-  return kinds;
-}
-
-MATCHER(finds_no_difference, "") {
-  *result_listener << testing::PrintToString(entries_of(arg)) << arg.obstacle;
-  return arg.findings.empty() && arg.obstacle.empty() && arg.tested_races > 0 &&
-         obstacles_in(arg).empty() && !arg.was_cut_short;
-}
-
-MATCHER(has_no_result, "") {
-  return arg.findings.empty() && (!obstacles_in(arg).empty() || !arg.has_compared_data);
-}
 
 int loses_updates(FakeRequest& request) {
   request.add_one("sum");
@@ -446,151 +401,6 @@ TEST(RaceLedger, ASavedRaceIsComparedEvenIfOnlyInvariantsCount) {
   EXPECT_THAT(
       compare(app, {.saved = {{found.findings[0].run.scenario}}, .compares_data = false}).saved,
       ElementsAre(Status::violated));
-}
-
-TEST(RacePlan, ARareBranchMeetsTheOtherEndpoints) {
-  FakeApplication app([](FakeRequest& request) {
-    if (request.load() == 2) {
-      request.increment("credit");
-    } else if (request.increment("orders") == 12) {
-      request.add_one("credit");
-    }
-    return 200;
-  });
-  app.loads = 2;
-  app.requests = 40;
-  EXPECT_THAT(entries_of(compare(app)), testing::Contains("credit in POST /1 with POST /2"));
-}
-
-TEST(RacePlan, TwoRequestsMeetIfOnlyTheirNumbersLeadToOneKey) {
-  FakeApplication app([](FakeRequest& request) {
-    request.add_one("shard:" + std::to_string(request.number() % 4));
-    return 200;
-  });
-  app.differs_by_request = true;
-  app.invariant = [](tests::FakeData data, std::int64_t succeeded) {
-    return data["shard:0"] + data["shard:1"] + data["shard:2"] + data["shard:3"] == succeeded;
-  };
-  EXPECT_EQ(compare(app, {.compares_data = false}).findings.size(), 1U);
-}
-
-TEST(RacePlan, ARequestIsAlsoRacedAfterTheLoadsThatGiveItWork) {
-  FakeApplication app([](FakeRequest& request) {
-    if (request.load() == 2) return request.increment("sales") > 0 ? 200 : 500;
-    const std::int64_t sales = request.get("sales");
-    request.increment("paid", sales - request.get("paid"));
-    return 200;
-  });
-  app.loads = 2;
-  app.requests = 2;
-  EXPECT_THAT(entries_of(compare(app)), testing::Contains("paid in POST /1 with itself"));
-}
-
-TEST(RacePlan, ARequestThatIsAlwaysRefusedMayGetThroughInARace) {
-  FakeApplication app([](FakeRequest& request) {
-    if (request.load() == 1) return request.get("state") == 1 ? 200 : 404;
-    for (const int state : {1, 2}) request.set("state", state);
-    return 200;
-  });
-  app.loads = 2;
-  EXPECT_THAT(entries_of(compare(app)),
-              testing::Contains("responses.status in POST /1 with POST /2"));
-}
-
-TEST(RacePlan, ARecordedPageWithOneReadSeesAHalfDoneWrite) {
-  FakeApplication app([](FakeRequest& request) {
-    if (request.load() == 1) return request.get("state") == 1 ? 500 : 200;
-    for (const int state : {1, 2}) request.set("state", state);
-    return 200;
-  });
-  app.recorded = {"GET /state", "POST /move"};
-  app.loads = 2;
-  EXPECT_THAT(entries_of(compare(app)),
-              ElementsAre("responses.status in GET /state with POST /move"));
-}
-
-TEST(RacePlan, WritesThatEveryPageMakesAreRacedToo) {
-  FakeApplication app([](FakeRequest& request) {
-    request.set("session", request.get("session") + (request.load() == 5 ? 1 : 0));
-    return 200;
-  });
-  app.recorded = {"GET /a", "GET /b", "GET /c", "GET /d", "POST /spend"};
-  app.loads = 5;
-  app.prepared = {{"session", 0}};
-  const RaceResult result = compare(app);
-  EXPECT_THAT(entries_of(result), testing::IsSupersetOf({"session in POST /spend with itself",
-                                                         "session in GET /a with POST /spend"}));
-  EXPECT_FALSE(result.ledger.entries().contains({LedgerKey::Kind::overlap, "GET /a with GET /b"}));
-}
-
-TEST(BlindValues, ATimeIsComparedToWithinTheLengthOfTheExperiment) {
-  for (const std::int64_t extension : {std::int64_t{200}, std::int64_t{30} * 86'400'000}) {
-    EXPECT_THAT(differing_objects(compare([=](FakeRequest& request) {
-                  const std::int64_t until = request.get("until");
-                  request.set("until", std::max(until, request.clock()) + extension);
-                  return 200;
-                })),
-                ElementsAre("until"));
-  }
-}
-
-TEST(BlindValues, ATimeThatIsReadAndThenSetFromTheClockPasses) {
-  EXPECT_THAT(compare([](FakeRequest& request) {
-                request.get("updated");
-                request.get("expires");
-                request.set("updated", request.clock());
-                request.set("expires", request.clock() + 3'600'000);
-                return 200;
-              }),
-              finds_no_difference());
-}
-
-std::int64_t random_amount(const FakeRequest& request) {
-  return (request.now().count() / 1000 * 7919) % 997;
-}
-
-TEST(BlindValues, ACycleOnAValueThatCannotBeComparedIsAFinding) {
-  const tests::FakeHandler adds_random_amounts = [](FakeRequest& request) {
-    const std::int64_t old = request.get("sum");
-    request.set("sum", old + random_amount(request));
-    return 200;
-  };
-  EXPECT_THAT(entries_of(compare(adds_random_amounts)), ElementsAre("sum in POST /1 with itself"));
-  EXPECT_THAT(compare(adds_random_amounts, {"sum"}), finds_no_difference());
-}
-
-TEST(BlindValues, ACycleThroughTwoSuchValuesIsAFinding) {
-  FakeApplication app([](FakeRequest& request) {
-    const bool is_first = request.load() == 1;
-    const std::int64_t other = request.get(is_first ? "b" : "a");
-    request.set(is_first ? "a" : "b", other + random_amount(request));
-    return 200;
-  });
-  app.loads = 2;
-  app.has_batches = true;
-  EXPECT_THAT(entries_of(compare(app)), ElementsAre("a, b in POST /1 with POST /2"));
-}
-
-TEST(BlindValues, AReadThatIsRepeatedWithoutAConflictStillCounts) {
-  EXPECT_THAT(differing_objects(compare([](FakeRequest& request) {
-                const std::int64_t old = request.get("sum");
-                if (!request.lock("lock", 10s)) return 409;
-                request.get("sum");
-                request.set("sum", old + random_amount(request));
-                request.unlock("lock");
-                return 200;
-              })),
-              ElementsAre("sum"));
-}
-
-TEST(BlindValues, ARetryAfterAConflictIsNoCycle) {
-  EXPECT_THAT(compare([](FakeRequest& request) {
-                for (;;) {
-                  const std::int64_t old = request.get("sum");
-                  if (request.replace("sum", old, old + random_amount(request))) return 200;
-                }
-              }),
-              finds_no_difference());
 }
 
 TEST(AcceptedRaces, EachDamagedValueOfARaceHasAFindingThatShowsIt) {

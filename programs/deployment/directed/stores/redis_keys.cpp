@@ -111,8 +111,10 @@ void add_group_items(const KeyName& key, const KeyState& state, int count, DataI
   for (const ConsumerGroup& group : state.groups) {
     add_key_item(key, count, items)
         .fields.insert({{"group", group.name}, {"undelivered", std::to_string(group.undelivered)}});
-    for (const std::string& entry : group.pending)
-      add_key_item(key, count, items).fields.insert({{"group", group.name}, {"pending", entry}});
+    for (const auto& [entry, consumer] : group.pending) {
+      add_key_item(key, count, items)
+          .fields.insert({{"group", group.name}, {"pending", entry}, {consumer_field, consumer}});
+    }
   }
 }
 
@@ -180,14 +182,15 @@ Words take_replies(std::span<const Datum> replies, KeyState& state) {
 }
 
 /// https://redis.io/docs/latest/commands/xpending/
-Words pending_entries(const Datum& reply, const Words& ids, const KeyState& stream) {
-  Words entries;
+Variables pending_entries(const Datum& reply, const Words& ids, const KeyState& stream) {
+  Variables entries;
   for (const Datum& pending : reply.items) {
     const std::string& id = pending.items.at(0).bytes;
     const auto entry = std::ranges::lower_bound(ids, stream_id_in(id), {}, stream_id_in);
     const bool exists = entry != ids.end() && *entry == id;
-    entries.push_back(exists ? stream.elements.at(static_cast<std::size_t>(entry - ids.begin()))
-                             : "(deleted)");
+    entries.emplace_back(
+        exists ? stream.elements.at(static_cast<std::size_t>(entry - ids.begin())) : "(deleted)",
+        pending.items.at(1).bytes);
   }
   return entries;
 }

@@ -16,11 +16,10 @@ struct KeyName {
   auto operator<=>(const KeyName&) const = default;
 };
 
-/// Which consumer has an entry depends on chance, so it is left out.
 struct ConsumerGroup {
   std::string name;
   std::size_t undelivered = 0;
-  Words pending{};  // the entries that were delivered, but not acknowledged
+  Variables pending{};  // the entries that are not acknowledged, each with its consumer
 
   bool operator==(const ConsumerGroup&) const = default;
 };
@@ -45,7 +44,7 @@ std::vector<Words> reading_commands(const KeyName& key, const KeyState& state);
 /// of a stream's entries.
 Words take_replies(std::span<const Datum> replies, KeyState& state);
 /// `reply` is that of XPENDING with a range.
-Words pending_entries(const Datum& reply, const Words& ids, const KeyState& stream);
+Variables pending_entries(const Datum& reply, const Words& ids, const KeyState& stream);
 /// `reply` is that of TIME.
 std::int64_t milliseconds_in(const Datum& reply);
 
