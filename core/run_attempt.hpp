@@ -13,6 +13,7 @@ struct RunAttempt {
   bool must_start_over = false;
   std::set<std::string> encrypted_servers;  // Their clients send certificates.
   std::set<std::string> fresh_nodes;        // No copy of their programs fits this run.
+  bool needs_real_directories = false;      // A JVM has looked beyond its fixed directory.
   /// From this time on, the run differs from the one in which the programs were copied.
   WorldTime differs_from = WorldTime::max();
 };

@@ -5,10 +5,12 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/vdso_image.hpp"
+#include "programs/sandbox/fixed_directory.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::programs {
@@ -30,16 +32,22 @@ std::optional<Random> tearing_of(sim::Node& node) {
   return node.world().random("torn writes").fork(index_of(node.id())).fork(node.incarnation());
 }
 
-Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
-  const Result<std::string> exec_args = serialize_exec_args(program);
-  if (!exec_args) return fail(exec_args.error());
+Result<StartedProgram> launch(Env& env, Run& run, Program& program) {
+  program.has_fixed_directory = run.attempt != nullptr && !run.attempt->needs_real_directories &&
+                                wants_fixed_directory(program);
   const Result<Machine*> machine =
       run.machines().boot(env.id(), run.limits, env.wall_now().time_since_epoch(), program);
   if (!machine) return fail(machine.error());
+  std::error_code absent;
+  program.has_fixed_directory &= std::filesystem::equivalent((*machine)->real_directory,
+                                                             working_directory_of(program), absent);
+  const Result<std::string> exec_args = serialize_exec_args(program);
+  if (!exec_args) return fail(exec_args.error());
   auto& node = static_cast<sim::Node&>(env);
   (*machine)->recover_from(node.lost_power_at(), tearing_of(node));
   Supervisor& supervisor = *(*machine)->supervisor;
-  std::unique_ptr<Start> start = choose_start(env, run, **machine, program, *exec_args);
+  std::unique_ptr<Start> start =
+      choose_start(env, run, **machine, program, *exec_args + (*machine)->real_directory);
   Result<Descriptor> page_file = make_page_file();
   if (!page_file) return fail(page_file.error());
   const Result<void> started = supervisor.start(*exec_args, start->reports_all_calls());

@@ -42,8 +42,9 @@ struct Program {
   bool is_unprivileged = false;  // Run it as `unprivileged_id` if Lockstep runs as root.
   /// If it is set, all paths are in the container. A node gets a new disk when this changes.
   std::optional<Container> container{};
-  bool has_linux_aio = true;   // Without it, io_setup fails with ENOSYS.
-  bool may_be_copied = false;  // see StartMode
+  bool has_linux_aio = true;         // Without it, io_setup fails with ENOSYS.
+  bool may_be_copied = false;        // see StartMode
+  bool has_fixed_directory = false;  // run_program sets it (sandbox/fixed_directory.hpp).
 };
 
 constexpr const char* data_dir = "/var/tmp/lockstep-data";

@@ -1,6 +1,7 @@
 #include "harness/directed/window_search.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "core/cancellation.hpp"
@@ -12,6 +13,7 @@
 #include "core/without_ids.hpp"
 #include "harness/directed/expected_data.hpp"
 #include "harness/directed/remembered_runs.hpp"
+#include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/units.hpp"
 #include "reports/diagnosis/failure.hpp"
 
@@ -50,6 +52,34 @@ bool has_blocked_rival(const Outcome& outcome, const Order& order) {
            return has_rows(event.protocol) && event.action == Event::Action::write &&
                   event.sent < log.resumed && event.replied > log.resumed;
          });
+}
+
+/// Whether the statements before the window only store values that the rivals never use. Then none
+/// of them opens it. The unit must have kept something in memory, such as a reading of the clock.
+bool has_no_opening(const Experiment& experiment, const Outcome& failed, const Order& order) {
+  const auto is_used_by = [&](const UnitRun& rival, const Event& event, const DataAccess& access) {
+    return std::ranges::any_of(rival.events, [&](std::size_t index) {
+      const Event& other = failed.record.events->events[index];
+      return !other.is_understood || !other.is_observed ||
+             std::ranges::any_of(other.accesses, [&](const DataAccess& one) {
+               return reports::may_meet({&event, &access}, {&other, &one});
+             });
+    });
+  };
+  const std::span rivals =
+      std::span(unit_log_of(failed).units).subspan(order.stopped + 1, order.rivals);
+  const EventLog& log = *experiment.control.record.events;
+  return std::ranges::all_of(
+      std::span(experiment.visits).first(experiment.first), [&](std::size_t visit) {
+        const Event* const event =
+            log.visits[visit].event ? &log.events[*log.visits[visit].event] : nullptr;
+        if (event == nullptr || event->protocol != Protocol::redis || event->accesses.size() != 1)
+          return false;
+        const DataAccess& write = event->accesses.front();
+        return write.kind == DataAccess::Kind::overwrite && !write.is_conditional &&
+               std::ranges::none_of(
+                   rivals, [&](const UnitRun& one) { return is_used_by(one, *event, write); });
+      });
 }
 
 std::optional<Experiment> race_window(const Outcome& failed, const DamageCheck& check,
@@ -229,6 +259,8 @@ std::optional<Experiment> window_of_race(const Outcome& failed, const Outcome& c
     experiment.was_rival_blocked |= has_blocked_rival(other, order);
     return true;
   });
+  if (!shares_memory && experiment.first > 0 && has_no_opening(experiment, failed, order))
+    return std::nullopt;
   return experiment;
 }
 

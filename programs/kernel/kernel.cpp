@@ -10,6 +10,7 @@
 #include "programs/arch/syscalls.hpp"
 #include "programs/kernel/scheduler.hpp"
 #include "programs/kernel/signals.hpp"
+#include "programs/sandbox/fixed_directory.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::programs {
@@ -359,6 +360,22 @@ Reply Kernel::install_descriptor(const Thread& thread, const Descriptor& what, b
          errno == EINTR) {
   }
   return given < 0 ? failed(errno) : Reply{given};
+}
+
+std::string Kernel::host_path_of(const std::string& path) const {
+  return machine_.container ? machine_.container->host_path(path) : real_path_of(path);
+}
+
+std::string Kernel::real_path_of(const std::string& path) const {
+  if (machine_.real_directory.empty()) return path;
+  return real_path_behind(path, machine_.real_directory).value_or(path);
+}
+
+void Kernel::use_real_directory(const Thread& thread) {
+  if (machine_.real_directory.empty()) return;
+  run_.attempt->needs_real_directories = run_.attempt->must_start_over = true;
+  give_up(thread, "must start again");
+  node().world().stop();
 }
 
 bool Kernel::has_own_proc() {

@@ -58,9 +58,11 @@ class Kernel final : private sim::KernelHooks {
   bool has_pid_namespace() const { return processes_.front()->node_pid != processes_.front()->pid; }
   bool has_own_proc();
   bool is_container() const { return machine_.container.has_value(); }
-  std::string host_path_of(const std::string& path) const {
-    return machine_.container ? machine_.container->host_path(path) : path;
-  }
+  std::string host_path_of(const std::string& path) const;
+  /// The path without the fixed directory (sandbox/fixed_directory.hpp).
+  std::string real_path_of(const std::string& path) const;
+  /// If the node has such a directory, the run starts over without it.
+  void use_real_directory(const Thread& thread);
   /// Why the node has no private file system; empty if it has one.
   const std::string& why_no_disk() const { return supervisor_.why_no_disk(); }
   Timers& timers() { return timers_; }

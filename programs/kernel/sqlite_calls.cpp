@@ -80,7 +80,8 @@ bool has_sqlite_writer(const Location& database) {
 }
 
 SqliteCalls::File SqliteCalls::file_of(const Thread& thread, const Location& file) const {
-  const std::string path = absolute_path(kernel_, thread, named_by_descriptor(thread));
+  const std::string path =
+      kernel_.real_path_of(absolute_path(kernel_, thread, named_by_descriptor(thread)));
   const bool is_shared = file.storage == Storage::shared;
   for (const std::string suffix : {"-wal", "-shm", "-journal"}) {
     const std::string database = path.substr(0, path.size() - suffix.size());

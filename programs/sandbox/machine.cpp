@@ -77,6 +77,8 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, Duration wall
       Supervisor::boot(limits.disk, shared_.path(), first);
   if (!supervisor) return fail(supervisor.error());
   machine.supervisor = std::move(*supervisor);
+  if (first.has_fixed_directory && machine.supervisor->why_no_disk().empty())
+    machine.real_directory = fs::canonical(working_directory_of(first));
   PathResolver paths(machine.supervisor->pid(), machine.supervisor->why_no_disk().empty());
   if (first.container) paths.set_storage("/", Storage::disk);
   for (const Mount& mount : mounts) {

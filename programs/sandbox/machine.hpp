@@ -40,6 +40,7 @@ struct Machine {
   bool is_new = true;        // No program has run on it in this run.
   std::optional<SteadyTime> handled_power_loss;
   std::optional<Container> container;
+  std::string real_directory;  // that is also shown at `fixed_directory`; empty if none is
 
   /// If the node has lost power since the last call, drops what did not survive that.
   void recover_from(std::optional<SteadyTime> power_loss, const std::optional<Random>& tearing);

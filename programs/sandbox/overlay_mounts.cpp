@@ -295,6 +295,10 @@ std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
   return plan.take();
 }
 
+MountStep plan_second_path(const std::string& working_directory, const std::string& path) {
+  return {Kind::attach, path, working_directory};
+}
+
 bool execute_mount_step(const MountStep& step) {
   switch (step.kind) {
     case Kind::directory: make_directory_like(step.source, step.staged); return true;

@@ -46,6 +46,8 @@ struct MountStep {
 /// directories first. After them, the host's directory `data` is mounted as `data_dir`, if given.
 std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
                                            const std::string& data = {});
+/// The step that then also shows that directory at `path`, which must lie in /var/tmp.
+MountStep plan_second_path(const std::string& working_directory, const std::string& path);
 
 /// Plans the mounts for a program with a container.
 std::vector<MountStep> plan_container_mounts(const Program& program);

@@ -11,8 +11,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "programs/arch/arch.hpp"
+#include "programs/sandbox/fixed_directory.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/sandbox/open_files.hpp"
 #include "programs/sandbox/seccomp_filter.hpp"
@@ -73,13 +75,13 @@ Result<std::string> find_program(const Program& program) {
   return fail(ErrorCode::invalid, name + " was not found in " + path);
 }
 
+}  // namespace
+
 std::string working_directory_of(const Program& program) {
   if (!program.working_directory.empty()) return program.working_directory;
   char path[4096] = "/";
   return ::getcwd(path, sizeof path) ? path : "/";
 }
-
-}  // namespace
 
 Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
@@ -93,7 +95,7 @@ Result<std::string> serialize_exec_args(const Program& program) {
     text += word.c_str() + std::string(1, '\0');
   };
   add(*path);
-  add(working_directory_of(program));
+  add(program.has_fixed_directory ? fixed_directory : working_directory_of(program));
   for (const std::string& word : program.argv) add(word);
   for (const std::string& word : program.environment) add(word);
   return text;
@@ -126,9 +128,12 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   const bool is_container = first.container.has_value();
   std::vector<sock_filter> filter = make_seccomp_filter(is_container, false);
   std::vector<sock_filter> recording = make_seccomp_filter(is_container, true);
-  const std::vector<MountStep> mounts =
+  std::vector<MountStep> mounts =
       is_container ? plan_container_mounts(first)
                    : plan_overlay_mounts(working_directory_of(first), first.data);
+  if (first.has_fixed_directory)
+    mounts.push_back(
+        plan_second_path(std::filesystem::absolute(working_directory_of(first)), fixed_directory));
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_with_errno("cannot create a socket");

@@ -12,6 +12,9 @@
 
 namespace lockstep::programs {
 
+/// The program's own, or else that of Lockstep.
+std::string working_directory_of(const Program& program);
+
 /// Serializes the program in the format of ExecArgsHeader.
 Result<std::string> serialize_exec_args(const Program& program);
 

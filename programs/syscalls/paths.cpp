@@ -40,7 +40,17 @@ std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& 
 Location locate(Kernel& kernel, const Thread& thread, const FileName& name) {
   PathResolver& paths = kernel.files().paths();
   if (name.path.empty()) return paths.locate(thread.borrow(name.directory));
-  return paths.locate(absolute_path(kernel, thread, name), name.follows_symlink);
+  const std::string path = absolute_path(kernel, thread, name);
+  Location file = paths.locate(path, name.follows_symlink);
+  const std::string real = file.exists() ? path : kernel.real_path_of(path);
+  if (real != path) {
+    // A new file must also be created in the right directory.
+    const Location wanted = paths.locate(real, name.follows_symlink);
+    if (wanted.exists() ||
+        paths.locate(wanted.base.duplicate()).id() != paths.locate(file.base.duplicate()).id())
+      kernel.use_real_directory(thread);
+  }
+  return file;
 }
 
 Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const FileName& name) {

@@ -105,6 +105,8 @@ Reply vfork(Kernel&, Thread& thread) {
 
 // Kernel::resume_thread handles execve, exit and exit_group.
 Reply execve(Kernel& kernel, Thread& thread) {
+  // A JVM starts a child in another directory with chdir, which is not intercepted.
+  if (kernel.startup().is_over()) kernel.use_real_directory(thread);
   // The path may be missing, or a symbolic link that later leads to another program.
   if (HostFiles& used = kernel.shared_run().host_files(); used.keeps_opened)
     used.on_looked_up(

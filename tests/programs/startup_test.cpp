@@ -1,6 +1,9 @@
 // A run does not depend on the wrapper that starts a program, or on how many files it looks up.
 #include <gmock/gmock.h>
 
+#include <filesystem>
+
+#include "programs/sandbox/fixed_directory.hpp"
 #include "tests/programs/cluster.hpp"
 
 namespace lockstep::programs {
@@ -67,6 +70,44 @@ else:
     while not os.path.exists("/tmp/polled for"): pass
     print("found"))"),
               testing::ElementsAre("found"));
+}
+
+/// A shell that has the name of a JVM.
+class JvmDirectory : public EqualRuns {
+ protected:
+  std::vector<std::string> output_of_jvm(const std::string& script) {
+    const std::filesystem::path java = testing::TempDir() + "/java";
+    std::filesystem::remove(java);
+    std::filesystem::create_symlink("/bin/sh", java);
+    Cluster cluster;
+    cluster.run.attempt = &attempt_;
+    cluster.run.start_mode = StartMode::fresh;
+    cluster.add("node", {java, "-c", script});
+    cluster.world.run_until(WorldTime(5s));
+    return cluster.output["node"];
+  }
+
+  RunAttempt attempt_;
+  const std::string real_ = std::filesystem::current_path();
+};
+
+TEST_F(JvmDirectory, HasAFixedPathWithTheFilesOfTheRealOne) {
+  EXPECT_THAT(output_of_jvm("pwd; test -e missing || echo written > new; read line < '" + real_ +
+                            "/new'; echo $line"),
+              testing::ElementsAre(fixed_directory, "written"));
+  EXPECT_FALSE(attempt_.must_start_over);
+}
+
+TEST_F(JvmDirectory, KeepsItsRealPathOnceTheProgramHasLookedAboveIt) {
+  const std::string script = R"(test -e "${PWD%/*}/settings"; pwd)";
+  EXPECT_THAT(output_of_jvm(script), testing::IsEmpty());
+  EXPECT_TRUE(attempt_.must_start_over);
+  EXPECT_THAT(output_of_jvm(script), testing::ElementsAre(real_));
+}
+
+TEST_F(JvmDirectory, KeepsItsRealPathIfTheCommandLeadsAboveIt) {
+  EXPECT_THAT(output_of_jvm("pwd # -cp ../lib"), testing::ElementsAre(real_));
+  EXPECT_FALSE(attempt_.must_start_over);
 }
 
 }  // namespace

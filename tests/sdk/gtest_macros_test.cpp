@@ -55,10 +55,11 @@ TEST(InATest, ALockThatLosesUpdatesIsNotSafeAlthoughItKeepsItsGuarantees) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep failures of data";
   setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
   const ScenarioBuilder paused = scenario().faults({"gc-pause"});
-  EXPECT_FALSE(judge_lock("redis-setpx", paused, 40, Expected::violation).as_expected);
-  EXPECT_THAT(judge_lock("redis-setpx", paused, 40).message,
+  EXPECT_FALSE(judge_lock("redis-setpx-lease", paused, 40, Expected::violation).as_expected);
+  EXPECT_THAT(judge_lock("redis-setpx-lease", paused, 40).message,
               HasSubstr("no-lost-update was violated"));
-  EXPECT_LOCK_SAFE("redis-setpx", ScenarioBuilder(paused).resource(ResourcePolicy::same_store), 40);
+  EXPECT_LOCK_SAFE("redis-setpx-lease",
+                   ScenarioBuilder(paused).resource(ResourcePolicy::same_store), 40);
   std::filesystem::remove_all(folder);
 }
 

@@ -56,8 +56,13 @@ bool uses_part_of_key(const Event& event, const DataAccess& access, const std::s
   const bool is_about_ttl = mentions(event.name, "TTL") || mentions(event.name, "EXPIRE");
   if (part == expiry_field) return is_about_ttl || access.ttl > 0s;
   if (is_about_ttl || (event.name == "EXISTS" && !part.empty())) return false;
-  return part.empty() || part == "value" || part == "field" || access.where.empty() ||
-         std::ranges::count(access.where, part, &Field::name) > 0;
+  // The compared data has a hash's field under its own name, unless that contains an ID.
+  const auto is_it = [&](const Field& field) {
+    const bool has_own_name = event.name.starts_with('H') &&
+                              without_ids(field.name) == field.name && field.name != key_field;
+    return field.name == part || (!has_own_name && (part == "value" || part == "field"));
+  };
+  return part.empty() || access.where.empty() || std::ranges::any_of(access.where, is_it);
 }
 
 bool uses_column(const Event& event, const DataAccess& access, const std::string& column) {

@@ -105,7 +105,7 @@ std::vector<DataDifference> differences_in_sealed_values(const std::set<std::str
     for (const std::string& field : std::views::keys(item.fields)) {
       const std::string name = item.object + "." + field;
       if (unexplained.erase(name) == 0) continue;
-      const bool is_whole = item.is_of_key && field == "value";
+      const bool is_whole = field == "value";
       found.push_back({item.object,
                        "that of a serial order",
                        fmt::format("other content in {}", is_whole ? "its value" : field),

@@ -36,7 +36,7 @@ bool Conductor::is_of_rival(const Event& event, const EventLog& events, const Un
   if (is_sqlite(event) && !rival.events.empty())
     return events.events[rival.events.back()].sender == event.sender;
   if (rival.unit.load != stopped.unit.load ||
-      (event.transaction && event.transaction != event.index && is_sql(event.protocol)))
+      (event.transaction && event.transaction != event.index))
     return is_on_its_connection;
   const auto count_in = [&](const UnitRun& unit) {
     return std::ranges::count_if(
