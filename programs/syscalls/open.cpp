@@ -104,7 +104,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
     before_system_file_change(kernel, thread, path);
   }
   if (is_jvm_counter_file(path)) return failed(EROFS);
-  Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
+  Location file = locate_path(kernel, thread, path, request.name.follows_symlink);
   if (request.changes() ? kernel.must_wait_for(thread, file)
                         : kernel.must_wait_to_read(thread, file))
     return std::nullopt;

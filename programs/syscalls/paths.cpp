@@ -37,20 +37,24 @@ std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& 
   return base == "/" ? base + name.path : base + "/" + name.path;
 }
 
-Location locate(Kernel& kernel, const Thread& thread, const FileName& name) {
+Location locate_path(Kernel& kernel, const Thread& thread, const std::string& path,
+                     bool follows_symlink) {
   PathResolver& paths = kernel.files().paths();
-  if (name.path.empty()) return paths.locate(thread.borrow(name.directory));
-  const std::string path = absolute_path(kernel, thread, name);
-  Location file = paths.locate(path, name.follows_symlink);
+  Location file = paths.locate(path, follows_symlink);
   const std::string real = file.exists() ? path : kernel.real_path_of(path);
-  if (real != path) {
-    // A new file must also be created in the right directory.
-    const Location wanted = paths.locate(real, name.follows_symlink);
-    if (wanted.exists() ||
-        paths.locate(wanted.base.duplicate()).id() != paths.locate(file.base.duplicate()).id())
-      kernel.use_real_directory(thread);
-  }
+  if (real == path) return file;
+  // A new file must also be created in the right directory.
+  const Location wanted = paths.locate(real, follows_symlink);
+  const auto parent_of = [&](const Location& one) {
+    return paths.locate(one.base.duplicate()).id();
+  };
+  if (wanted.exists() || parent_of(wanted) != parent_of(file)) kernel.use_real_directory(thread);
   return file;
+}
+
+Location locate(Kernel& kernel, const Thread& thread, const FileName& name) {
+  if (name.path.empty()) return kernel.files().paths().locate(thread.borrow(name.directory));
+  return locate_path(kernel, thread, absolute_path(kernel, thread, name), name.follows_symlink);
 }
 
 Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const FileName& name) {

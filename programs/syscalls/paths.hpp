@@ -29,6 +29,9 @@ bool follows_symlink(const Thread& thread, int flags);
 
 std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& name);
 Location locate(Kernel& kernel, const Thread& thread, const FileName& name);
+/// The same for an absolute path. If a fixed directory hides the file, the run starts over.
+Location locate_path(Kernel& kernel, const Thread& thread, const std::string& path,
+                     bool follows_symlink);
 
 /// A JVM keeps counters for jps and jstat there, and works without them if it cannot. It would also
 /// list those of the host's JVMs, which come and go between two runs.

@@ -99,10 +99,13 @@ TEST_F(JvmDirectory, HasAFixedPathWithTheFilesOfTheRealOne) {
 }
 
 TEST_F(JvmDirectory, KeepsItsRealPathOnceTheProgramHasLookedAboveIt) {
-  const std::string script = R"(test -e "${PWD%/*}/settings"; pwd)";
-  EXPECT_THAT(output_of_jvm(script), testing::IsEmpty());
-  EXPECT_TRUE(attempt_.must_start_over);
-  EXPECT_THAT(output_of_jvm(script), testing::ElementsAre(real_));
+  for (const std::string look : {"test -e", "true <", "true >"}) {
+    const std::string script = "(" + look + R"( "${PWD%/*}/settings") 2>/dev/null; pwd)";
+    attempt_ = {};
+    EXPECT_THAT(output_of_jvm(script), testing::IsEmpty()) << look;
+    EXPECT_TRUE(attempt_.must_start_over) << look;
+  }
+  EXPECT_THAT(output_of_jvm("pwd"), testing::ElementsAre(real_));
 }
 
 TEST_F(JvmDirectory, KeepsItsRealPathIfTheCommandLeadsAboveIt) {

@@ -79,7 +79,7 @@ class RacePlanner {
     for (std::size_t i = 0; i < groups_.size(); ++i) numbers_[groups_[i].name] = i;
     add_pairs_on_shared_rows();
     for (const Variants* branch : main_) add_race_after_other_loads(*branch->front());
-    for (const Variants* branch : main_) add_race_of_series(*branch->front());
+    for (const Variants* branch : main_) add_races_of_series(*branch->front());
     for (const Variants* branch : main_) add_race_on_memory(*branch);
     for (const Variants* branch : paired) add_races_with_jobs(*branch->front());
     for (const Variants* branch : main_) add_triples(*branch->front());
@@ -387,14 +387,28 @@ class RacePlanner {
   }
 
   /// A step may send back what an earlier one has read, as the form of an editor does.
-  void add_race_of_series(const Example& step) {
+  void add_races_of_series(const Example& step) {
     if (!compares_data_ || unit_of(step).step < 2 || step.summary.changes.empty()) return;
-    Example whole = step;
-    whole.position = 0;
-    std::optional<Order> order = order_for(flows_, {whole, whole});
-    if (!order) return;
-    for (OrderedUnit& unit : std::span(order->units).subspan(order->compared_from)) unit.step = 0;
-    add(order, 1, true, true);
+    for (const Variants* branch : main_) {
+      const Example rival = aimed_at(flows_, *branch->front(), step).value_or(*branch->front());
+      if (unit_of(rival).is_job() || rival.summary.changes.empty() || !meets_series_of(step, rival))
+        continue;
+      std::vector<Example> pair{step, rival};
+      for (Example& one : pair) one.position = 0;
+      std::optional<Order> order = order_for(flows_, pair);
+      if (!order) continue;
+      for (OrderedUnit& unit : std::span(order->units).subspan(order->compared_from)) unit.step = 0;
+      add(order, 1, true);
+    }
+  }
+
+  /// Whether the rival writes what a step before this one may use.
+  bool meets_series_of(const Example& step, const Example& rival) const {
+    return std::ranges::any_of(branches_, [&](const Variants& branch) {
+      const Example& earlier = *branch.front();
+      return earlier.request.load == step.request.load && earlier.position < step.position &&
+             weight_of_pair(earlier, rival, RowMatch::any_rows) > 0;
+    });
   }
 
   /// Two threads may mix up their requests in memory, even if they use different data or only read.

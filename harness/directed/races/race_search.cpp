@@ -93,6 +93,7 @@ class RaceSearch {
                         std::bind_front(&DataFilter::accepts, DataFilter({entry}))) > 0)
         result.used_entries.insert(entry);
     }
+    result.has_compared_data |= !result.findings.empty();
     sort_stably_by(result.findings, &RaceFinding::rank);
     result.was_cut_short = CancellationScope::is_cancelled();
     return result;

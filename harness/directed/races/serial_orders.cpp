@@ -87,11 +87,14 @@ void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::
 
 /// Two visitors may well see the same page before either of them saves it.
 void drop_responses_of_early_steps(Data& data, const Outcome& outcome) {
-  const std::size_t load = compared_units(outcome).front().unit.load;
-  const std::string last = std::to_string(outcome.record.events->loads[load - 1].steps.size());
-  std::erase_if(data, [&](const DataItem& item) {
-    return item.object == responses_object && item.fields.at("step") != last;
-  });
+  for (const UnitRun& run : compared_units(outcome)) {
+    const std::size_t last = length_of_series(run.unit, outcome);
+    std::erase_if(data, [&](const DataItem& item) {
+      return last > 0 && item.object == responses_object &&
+             item.fields.at(request_field) == request_label(run.unit) &&
+             item.fields.at("step") != std::to_string(last);
+    });
+  }
 }
 
 std::set<std::string> key_names_in(const Outcome& outcome) {

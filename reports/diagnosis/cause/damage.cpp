@@ -8,6 +8,7 @@
 #include "core/row_stores.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
+#include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports/wording/sentences.hpp"
@@ -58,11 +59,29 @@ bool is_within_sqlite(const Experiment& experiment, const Event& opening) {
   return true;
 }
 
+/// Whether the unit is a whole series of steps, and stopped just before a later one.
+bool stops_between_steps(const Investigation& run) {
+  const Order order = order_in(run.outcome.scenario);
+  const OrderedUnit& unit = order.units.at(order.stopped);
+  const std::vector<LoadEvidence>& loads = run.log().loads;
+  return run.failure.property == serializable_property && !unit.is_job() && unit.step == 0 &&
+         unit.load <= loads.size() && loads[unit.load - 1].steps.size() > 1;
+}
+
+bool share_only_memory(const Cause& cause) {
+  const std::vector<const Unit*>& units = cause.units;
+  return units.size() == 2 && units[0]->node == units[1]->node && dependencies_among(units).empty();
+}
+
 /// The rivals pass before and after the window, so a lock that keeps them out of it is enough.
 std::string general_fix(const Investigation& run, const Cause& cause, const Unit& stopped,
                         const std::vector<StoryStep>& window) {
   const Experiment& experiment = *run.outcome.experiment;
   const Event* const opening = same_event_in(stopped, experiment, opening_of(experiment));
+  if (share_only_memory(cause)) {
+    return "Neither request changes stored data that the other uses, so look for a variable or a "
+           "connection that the threads of one replica share. Give each request its own.";
+  }
   if (opening == nullptr)
     return "Hold one lock, which all replicas share, around all statements of these requests or "
            "jobs.";
@@ -229,6 +248,11 @@ Reason damage_reason(const Investigation& run) {
                                      : fault_sentence(experiment, reason.window);
   reason.clause += reason.clause.empty() ? tested : ". " + sentence_case(tested);
   if (subject == nullptr) return reason;
+  if (is_race && stops_between_steps(run)) {
+    reason.fix =
+        "The read and the write are in different requests, so no lock can cover both. Send "
+        "a version with the data, and let the write refuse it if it is no longer current.";
+  }
   if (is_race && reason.fix.empty() && run.record().faults.empty())
     reason.fix = general_fix(run, cause, *subject, reason.window);
   for (const std::size_t end : {opening_of(experiment), experiment.last}) {
