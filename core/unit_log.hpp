@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/events.hpp"
 #include "core/order.hpp"
 
 namespace lockstep {
@@ -41,6 +42,13 @@ constexpr std::string_view current_time = "(now)";
 
 inline std::string request_label(const OrderedUnit& request) {
   return std::to_string(request.request) + (request.is_repeat ? " again" : "");
+}
+
+/// The number of steps that the unit sends; 0 unless it is a whole series of several.
+inline std::size_t length_of_series(const OrderedUnit& unit, const EventLog& log) {
+  if (unit.is_job() || unit.step > 0 || unit.load > log.loads.size()) return 0;
+  const std::size_t steps = log.loads[unit.load - 1].steps.size();
+  return steps > 1 ? steps : 0;
 }
 
 /// A row, an element of a key, a call to a stub, or a response.

@@ -215,18 +215,13 @@ std::vector<UnitStatement> statements_of(const EventLog& log,
   return statements;
 }
 
-std::size_t length_of_series(const OrderedUnit& unit, const Outcome& outcome) {
-  const std::shared_ptr<const EventLog>& log = outcome.record.events;
-  if (unit.is_job() || unit.step > 0 || !log || unit.load > log->loads.size()) return 0;
-  const std::size_t steps = log->loads[unit.load - 1].steps.size();
-  return steps > 1 ? steps : 0;
-}
-
 bool compares_series(const Outcome& outcome) {
   const Order order = order_in(outcome.scenario);
-  return std::ranges::any_of(
-      order.units | std::views::drop(order.compared_from),
-      [&](const OrderedUnit& unit) { return length_of_series(unit, outcome) > 0; });
+  return outcome.record.events &&
+         std::ranges::any_of(order.units | std::views::drop(order.compared_from),
+                             [&](const OrderedUnit& unit) {
+                               return length_of_series(unit, *outcome.record.events) > 0;
+                             });
 }
 
 std::vector<std::size_t> starts_of_later_requests(const Outcome& serial, std::size_t unit) {

@@ -46,9 +46,7 @@ bool has_own_concurrency(const Outcome& serial);
 /// The places at which a unit with these visits can stop.
 std::vector<UnitStatement> statements_of(const EventLog& log,
                                          const std::vector<std::size_t>& visits);
-/// The number of steps that the unit sends; 0 unless it is a whole series of several.
-std::size_t length_of_series(const OrderedUnit& unit, const Outcome& outcome);
-/// Whether a compared unit is such a series. It is then meant to be atomic.
+/// Whether a compared unit is a whole series of steps. It is then meant to be atomic.
 bool compares_series(const Outcome& outcome);
 /// A command or a redirect gives a unit several requests. Returns the position of the first
 /// statement of each later one. The unit must have run alone.

@@ -88,7 +88,7 @@ void drop_extensions(Data& changes, const Outcome& outcome, const std::set<std::
 /// Two visitors may well see the same page before either of them saves it.
 void drop_responses_of_early_steps(Data& data, const Outcome& outcome) {
   for (const UnitRun& run : compared_units(outcome)) {
-    const std::size_t last = length_of_series(run.unit, outcome);
+    const std::size_t last = length_of_series(run.unit, *outcome.record.events);
     std::erase_if(data, [&](const DataItem& item) {
       return last > 0 && item.object == responses_object &&
              item.fields.at(request_field) == request_label(run.unit) &&

@@ -62,10 +62,8 @@ bool is_within_sqlite(const Experiment& experiment, const Event& opening) {
 /// Whether the unit is a whole series of steps, and stopped just before a later one.
 bool stops_between_steps(const Investigation& run) {
   const Order order = order_in(run.outcome.scenario);
-  const OrderedUnit& unit = order.units.at(order.stopped);
-  const std::vector<LoadEvidence>& loads = run.log().loads;
-  return run.failure.property == serializable_property && !unit.is_job() && unit.step == 0 &&
-         unit.load <= loads.size() && loads[unit.load - 1].steps.size() > 1;
+  return run.failure.property == serializable_property &&
+         length_of_series(order.units.at(order.stopped), run.log()) > 0;
 }
 
 bool share_only_memory(const Cause& cause) {
