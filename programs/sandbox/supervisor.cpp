@@ -110,6 +110,15 @@ void run_supervisor_unwatched(const SupervisorConfig& config) {
   run_supervisor(config);
 }
 
+std::vector<MountStep> mounts_for(const Program& first) {
+  if (first.container) return plan_container_mounts(first);
+  const std::string directory = working_directory_of(first);
+  std::vector<MountStep> mounts = plan_overlay_mounts(directory, first.data);
+  if (first.has_fixed_directory)
+    mounts.push_back(plan_second_path(std::filesystem::absolute(directory), fixed_directory));
+  return mounts;
+}
+
 /// The supervisor sends one byte when it has closed the inherited descriptors, unless it dies.
 void wait_until_descriptors_are_closed(int channel, int pidfd) {
   pollfd either[2] = {{channel, POLLIN, 0}, {pidfd, POLLIN, 0}};
@@ -128,12 +137,7 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   const bool is_container = first.container.has_value();
   std::vector<sock_filter> filter = make_seccomp_filter(is_container, false);
   std::vector<sock_filter> recording = make_seccomp_filter(is_container, true);
-  std::vector<MountStep> mounts =
-      is_container ? plan_container_mounts(first)
-                   : plan_overlay_mounts(working_directory_of(first), first.data);
-  if (first.has_fixed_directory)
-    mounts.push_back(
-        plan_second_path(std::filesystem::absolute(working_directory_of(first)), fixed_directory));
+  const std::vector<MountStep> mounts = mounts_for(first);
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_with_errno("cannot create a socket");
