@@ -138,7 +138,7 @@ class Work(Case):
     def test_each_shard_has_faults(self):
         self.assertEqual(self.servers_with_faults("letter"), list("12345"))
 
-    def test_only_two_of_several_identical_services_are_restarted(self):
+    def test_each_of_several_services_is_restarted_whatever_its_name(self):
         def trials_at_a_hold(*names):
             (self.app / "all.py").write_text(f"""if True:
                 import contextlib, time
@@ -154,7 +154,7 @@ class Work(Case):
                 + "".join(f'services.{name} = "redis"\n' for name in names))
             test = self.start_test(".", "--faults", "state-loss", "--clients", "1", "--json")
             return json.loads(test.communicate()[0])["coverage"]["made_trials"]
-        self.assertEqual(trials_at_a_hold("a1", "a2", "a3"), 4)
+        self.assertEqual(trials_at_a_hold("a1", "a2", "a3"), 6)
         self.assertEqual(trials_at_a_hold("a", "b", "c"), 6)
 
 
