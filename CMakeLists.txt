@@ -73,11 +73,12 @@ find_package(CLI11 REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
 
-lockstep_library(sim DEPENDS lockstep::core)
-lockstep_library(workloads DEPENDS lockstep::core)
+lockstep_library(env DEPENDS lockstep::core)
+lockstep_library(sim DEPENDS lockstep::env)
+lockstep_library(workloads DEPENDS lockstep::env)
 lockstep_library(nemesis DEPENDS lockstep::core lockstep::sim)
 
-lockstep_library(backends DEPENDS lockstep::core cereal::cereal)
+lockstep_library(backends DEPENDS lockstep::env cereal::cereal)
 target_include_directories(lockstep_backends SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
 
@@ -91,13 +92,16 @@ lockstep_uses_headers(lockstep_formats Boost::headers nlohmann_json::nlohmann_js
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
 lockstep_embed(lockstep_formats log_format_files lockstep::log_format_files data/logs/*.toml)
 
-lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
+lockstep_library(findings DEPENDS lockstep::checker lockstep::formats)
+lockstep_uses_headers(lockstep_findings Boost::headers)
+
+lockstep_library(reports DEPENDS lockstep::findings)
 lockstep_uses_headers(lockstep_reports Boost::headers)
 target_include_directories(lockstep_reports SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR})
 lockstep_embed(lockstep_reports reports_embedded lockstep::reports::embedded ${report_assets})
 
 lockstep_library(harness EXCEPT campaign DEPENDS lockstep::core lockstep::sim lockstep::backends
-  lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
+  lockstep::workloads lockstep::checker lockstep::nemesis lockstep::findings)
 lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_embed(lockstep_harness node_hook_embedded lockstep::node_hook harness/analysis/*.mjs)
@@ -122,8 +126,9 @@ else()
   target_sources(lockstep_programs PRIVATE programs/arch/no_decoder.cpp)
 endif()
 lockstep_uses_headers(lockstep_programs nlohmann_json::nlohmann_json)
-lockstep_library(programs/events DEPENDS lockstep::programs lockstep::backends lockstep::formats)
-lockstep_library(programs/locks DEPENDS lockstep::programs lockstep::formats)
+lockstep_library(programs/events DEPENDS lockstep::programs lockstep::backends lockstep::checker
+  lockstep::formats)
+lockstep_library(programs/locks DEPENDS lockstep::programs lockstep::checker lockstep::formats)
 lockstep_library(programs/workers DEPENDS lockstep::events lockstep::locks lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
@@ -153,7 +158,8 @@ target_link_libraries(lockstep_cli PRIVATE lockstep_public ${YAML_CPP_LIBRARIES}
 add_dependencies(lockstep_cli lockstep_version)
 
 # `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.
-set(patterns core sim backends workloads checker nemesis harness programs formats/protocols)
+set(patterns core env sim backends workloads checker nemesis findings harness programs
+  formats/protocols)
 list(TRANSFORM patterns APPEND /*.[ch]pp)
 file(GLOB_RECURSE deciding_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${patterns})
 list(FILTER deciding_sources EXCLUDE REGEX "^harness/campaign/")

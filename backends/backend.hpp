@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "core/claims.hpp"
-#include "core/lock.hpp"
 #include "core/record.hpp"
 #include "core/scenario.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/random.hpp"
-#include "core/task.hpp"
+#include "env/task.hpp"
 
 namespace lockstep {
 namespace {

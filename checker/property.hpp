@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "checker/case.hpp"
 #include "checker/question.hpp"
-#include "core/case.hpp"
 #include "core/verdict.hpp"
 
 namespace lockstep {

@@ -18,7 +18,7 @@
 #include "cli/output/json_envelope.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -172,7 +172,7 @@ ExitCode run_cli(const std::vector<std::string>& args, Terminal terminal,
              "help: pass a lower --workers, or raise the limits of ulimit -v and ulimit -u\n";
       return ExitCode::bad_file;
     }
-    terminal.err << "error: a bug in lockstep: " << reports::printable(bug.what())
+    terminal.err << "error: a bug in lockstep: " << printable(bug.what())
                  << "\nhelp: please report it, and include this command line\n";
     return ExitCode::internal;
   }

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "cli/grammar/values.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,4 @@
-# public_headers.txt lists the headers that are installed. A header that a release has installed keeps
-# its installed path and its names.
+# public_headers.txt lists the headers that are installed.
 set(header_list ${PROJECT_SOURCE_DIR}/cmake/public_headers.txt)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header_list})
 file(STRINGS ${header_list} LOCKSTEP_PUBLIC_HEADERS)

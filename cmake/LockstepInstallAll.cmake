@@ -1,7 +1,7 @@
 # Installs the command, the public headers and the libraries of tests, beside lockstep::checker
 # (LockstepInstall.cmake). Two parts: "runtime" is the command, "development" all the rest.
-set(libraries lockstep_sim lockstep_workloads lockstep_backends lockstep_nemesis lockstep_proto
-  lockstep_formats lockstep_reports lockstep_harness lockstep_testing)
+set(libraries lockstep_env lockstep_sim lockstep_workloads lockstep_backends lockstep_nemesis
+  lockstep_proto lockstep_formats lockstep_findings lockstep_reports lockstep_harness lockstep_testing)
 set_target_properties(lockstep PROPERTIES EXPORT_NAME command)
 install(TARGETS lockstep EXPORT lockstep_plugin RUNTIME COMPONENT runtime)
 install(TARGETS lockstep_public EXPORT lockstep_plugin)

@@ -23,7 +23,7 @@ include(LockstepProject)  # for a project that fetches our sources (docs/install
 # lockstep_export_functions(<executable>): all functions of the folders that plug-ins may call are in
 # it, called or not, and can be found by what it loads.
 function(lockstep_export_functions executable)
-  set(folders core sim backends workloads checker nemesis harness)
+  set(folders core env sim backends workloads checker nemesis harness)
   set(archives "")
   foreach(folder IN LISTS folders)
     list(APPEND archives $<TARGET_FILE:lockstep_${folder}>)

@@ -96,29 +96,27 @@ lockstep_unity_group(formats protocols/bson_tree protocols/mongodb protocols/mon
   protocols/mongodb_commands protocols/postgres_dialect protocols/redis_key_specs)
 lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json
   time/timestamp)
-lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left
-  diagnosis/question diagnosis/reason diagnosis/reason_clocks
-  diagnosis/reason_missed_renewal diagnosis/reason_of_verdict diagnosis/remedy
-  diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story
-  diagnosis/timeline_lanes diagnosis/traced diagnosis/warnings export/check_report export/edn
-  export/graphviz export/markdown export/perfetto export/sarif export/shiviz html/campaign_page
-  html/html html/library_report html/recording_page html/run_summary html/timeline
-  html/picture/failover)
-lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds export/outcome_json
-  html/libraries_page html/prevention html/picture/lanes html/picture/moments
-  html/picture/causal_order html/picture/messages html/picture/server_grants
-  html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
-  html/picture/steps html/picture/transfer_values html/picture/waits text/summary)
-lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_steps
+lockstep_unity_group(findings diagnosis/assumption diagnosis/incident diagnosis/lease_left
+  diagnosis/question diagnosis/reason diagnosis/reason_clocks diagnosis/reason_missed_renewal
+  diagnosis/reason_of_verdict diagnosis/remedy diagnosis/requested_lease diagnosis/servers
+  diagnosis/severity diagnosis/story diagnosis/timeline_lanes diagnosis/traced diagnosis/warnings)
+lockstep_unity_group(reports report export/check_report export/edn export/graphviz export/markdown
+  export/perfetto export/sarif export/shiviz html/campaign_page html/html html/library_report
+  html/recording_page html/run_summary html/timeline html/picture/failover)
+lockstep_unity_group(reports export/outcome_json html/libraries_page html/prevention
+  html/picture/lanes html/picture/moments html/picture/causal_order html/picture/messages
+  html/picture/server_grants html/picture/participants html/picture/picture html/picture/remarks
+  html/picture/sentence html/picture/steps html/picture/transfer_values html/picture/waits
+  text/summary)
+lockstep_unity_group(findings diagnosis/reason_of_program diagnosis/cause/cause_steps
   diagnosis/cause/cause_words diagnosis/cause/dependencies diagnosis/cause/damage
   diagnosis/cause/interruption diagnosis/cause/lock_gap diagnosis/cause/two_holders
   diagnosis/cause/race diagnosis/cause/units diagnosis/cause/waiting)
-lockstep_unity_group(reports diagnosis/cause/history_of_holds diagnosis/cause/history_of_waiting
+lockstep_unity_group(findings diagnosis/cause/history_of_holds diagnosis/cause/history_of_waiting
   diagnosis/cause/history_steps diagnosis/cause/lock_data diagnosis/cause/message_history
   diagnosis/cause/request_code diagnosis/cause/missing_item diagnosis/code_excerpts)
-lockstep_unity_group(reports html/matrix_page html/timeline_data
-  diagnosis/late_release html/picture/names html/picture/passing_run
-  text/sweep_text text/text wording/plain)
+lockstep_unity_group(reports html/matrix_page html/timeline_data html/picture/names
+  html/picture/passing_run text/sweep_text text/text)
 lockstep_unity_group(harness contained contention directed_faults distrust draw plug_in problems
   quorum recorder
   recorder_store recorder_trace run shrink analysis/counterfactual injection/aim

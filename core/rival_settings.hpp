@@ -11,7 +11,7 @@ namespace lockstep {
 
 /// The longest time after which a program that has ended is started again; zero if none is.
 constexpr std::string_view rival_interval_setting = "rival_interval";
-/// See core/lock_use.hpp. It is empty for programs that print `wants` lines.
+/// See checker/usage/lock_use.hpp. It is empty for programs that print `wants` lines.
 constexpr std::string_view attempts_setting = "attempt_hashes";
 /// How long the programs leave a free lock alone, if they work by a schedule.
 constexpr std::string_view period_setting = "period";

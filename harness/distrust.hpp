@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "core/guests.hpp"
 #include "core/outcome.hpp"
+#include "env/guests.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

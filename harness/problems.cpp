@@ -11,7 +11,7 @@
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/shared_disk.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "nemesis/roles.hpp"
 #include "workloads/workload.hpp"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
-#include "core/pen.hpp"
+#include "env/pen.hpp"
 #include "harness/quorum.hpp"
 #include "harness/text_pair.hpp"
 #include "nemesis/nemesis.hpp"

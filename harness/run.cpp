@@ -8,12 +8,13 @@
 #include "checker/check_result.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
-#include "core/events.hpp"
 #include "core/error_wording.hpp"
-#include "core/guests.hpp"
+#include "core/events.hpp"
+#include "core/order.hpp"
 #include "core/point.hpp"
 #include "core/rival_settings.hpp"
 #include "core/run_attempt.hpp"
+#include "env/guests.hpp"
 #include "harness/contention.hpp"
 #include "harness/directed_faults.hpp"
 #include "harness/distrust.hpp"
@@ -23,7 +24,6 @@
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
 #include "workloads/workload.hpp"
-#include "core/order.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,7 +10,7 @@
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
 #include "core/digest.hpp"
-#include "core/program_error.hpp"
+#include "formats/wording/program_error.hpp"
 #include "harness/search/lock_states.hpp"
 #include "harness/search/state_count.hpp"
 #include "harness/search/strategies/strategy.hpp"

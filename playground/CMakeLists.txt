@@ -6,15 +6,16 @@ set(LOCKSTEP_LUA "" CACHE PATH "The sources of Lua 5.1, for scripts of the simul
 
 # The browser has no processes and no compiled libraries, so only these parts are built for it.
 set(sources "")
-foreach(directory playground core sim backends workloads checker nemesis formats/scenario
-    reports/diagnosis reports/wording reports/html/picture)
+foreach(directory playground core env sim backends workloads checker nemesis formats/scenario
+    formats/wording findings/diagnosis reports/html/picture)
   lockstep_sources(found ${directory})
   list(APPEND sources ${found})
 endforeach()
 foreach(pattern playground/wasm/main harness/contention harness/directed_faults harness/distrust
     harness/problems harness/quorum harness/recorder* harness/run formats/syntax/json_objects
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8
-    formats/protocols/values reports/html/html reports/text/summary* reports/text/violation_words)
+    formats/text/suggest formats/protocols/secret_fields formats/protocols/values
+    reports/html/html reports/text/summary* reports/text/violation_words)
   file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${pattern}.cpp)
   if(NOT found)
     message(FATAL_ERROR "No source matches ${pattern}.cpp. If it was renamed, update this list.")

@@ -8,7 +8,7 @@
 #include <stdexcept>
 
 #include "core/resource_alias.hpp"
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 #include "harness/run.hpp"
 #include "playground/change.hpp"
 #include "playground/scenarios.hpp"

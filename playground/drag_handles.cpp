@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t billion = 1'000'000'000;
 
 std::string length_text(Duration length) {
-  return reports::format_rounded(std::chrono::round<std::chrono::milliseconds>(length));
+  return format_rounded(std::chrono::round<std::chrono::milliseconds>(length));
 }
 
 std::string fault_label(const Fault& fault, const FaultSpan& span) {
@@ -57,7 +57,7 @@ std::optional<DragHandle> fault_handle(const Scenario& scenario, const FaultSpan
   if (fault.kind == FaultKindId::clock_drift) {
     handle.path = path + "amount";
     handle.kind = DragHandle::Kind::drift;
-    handle.name = fmt::format("{} on {}'s clock", reports::format_rounded(lease), target);
+    handle.name = fmt::format("{} on {}'s clock", format_rounded(lease), target);
     handle.text = fmt::format("{}{}%", fault.amount < 0 ? "−" : "+",
                               std::abs(fault.amount) / (billion / 100));
     handle.lease = lease;

@@ -162,9 +162,9 @@ reports::Summary summary_so_far(const Outcome& outcome) {
   if (summary.undecided) {
     summary.title = "No violation yet";
     summary.text = fmt::format("This preview covers the first {}.",
-                               reports::format_rounded(outcome.stats.simulated));
+                               format_rounded(outcome.stats.simulated));
   }
-  if (summary.severity != reports::Severity::harm)
+  if (summary.severity != Severity::harm)
     summary.text += " Stop dragging to see the full run.";
   return summary;
 }

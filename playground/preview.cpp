@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "findings/diagnosis/diagnosis.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/html/picture/moments.hpp"
 
 namespace lockstep::playground {
@@ -33,7 +33,7 @@ std::optional<WorldTime> preview_horizon(const Outcome& full) {
   const bool violated = std::ranges::count(full.verdicts, Status::violated, &Verdict::status) > 0;
   // The number of lost updates grows with the run, so only the explained property is compared.
   const auto explained = [](const Outcome& outcome) {
-    return reports::diagnose(outcome).value_or(reports::Diagnosis()).property;
+    return diagnose(outcome).value_or(Diagnosis()).property;
   };
   const std::string property = explained(full);
   for (Duration length = std::max(shown + shown / 16 + 1ms, full.scenario.duration / (parts + 1));

@@ -22,10 +22,10 @@
 #include <vector>
 
 #include "core/call_failure.hpp"
-#include "core/env.hpp"
 #include "core/events.hpp"
 #include "core/inspection.hpp"
 #include "core/run_attempt.hpp"
+#include "env/env.hpp"
 #include "programs/container.hpp"
 #include "programs/files/host_files.hpp"
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "sim/agenda.hpp"
 #include "sim/ring.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::sim {
 

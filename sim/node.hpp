@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/call_failure.hpp"
-#include "core/destruction_order.hpp"
-#include "core/env.hpp"
+#include "env/destruction_order.hpp"
+#include "env/env.hpp"
 #include "sim/clock.hpp"
 #include "sim/disk.hpp"
 #include "sim/ring.hpp"

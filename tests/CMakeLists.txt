@@ -102,6 +102,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
 endif()
 
 lockstep_test(core)
+lockstep_test(env DEPENDS lockstep::env)
 lockstep_test(sim DEPENDS lockstep::sim)
 lockstep_test(nemesis DEPENDS lockstep::nemesis)
 lockstep_test(workloads DEPENDS lockstep::workloads lockstep::sim)

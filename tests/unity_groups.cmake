@@ -1,8 +1,6 @@
 # Tests that a unity build compiles together. cmake/unity_groups.cmake has the rules.
 
-lockstep_unity_group(tests/core coroutine_shapes_test destruction_order_test frame_memory_test
-  last_words_test message_test sorting_test task_test)
-lockstep_unity_group(tests/core digest_test join_test suggest_test)
+lockstep_compile_alone(tests/env join_test)
 lockstep_unity_group(tests/core random_test time_test)
 lockstep_unity_group(tests/sim agenda_test disk_test keep_alive_test ports_test)
 lockstep_unity_group(tests/backends libraries_test locks_acquire_test locks_every_test

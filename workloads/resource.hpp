@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
 #include "core/scenario.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "core/destruction_order.hpp"
-#include "core/lock.hpp"
-#include "core/pen.hpp"
 #include "core/scenario.hpp"
+#include "env/destruction_order.hpp"
+#include "env/lock.hpp"
+#include "env/pen.hpp"
 #include "workloads/resource.hpp"
 
 namespace lockstep {

@@ -10,7 +10,7 @@
 
 #include "backends/chubby/messages.hpp"
 #include "backends/raft/leader_client.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::chubby {
 

@@ -2,8 +2,8 @@
 // A server of a Chubby cell: a member of its group, and, while it is the master, session leases,
 // blocking KeepAlives, lock delays, and who keeps which file in its cache (Burrows, OSDI 2006).
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::chubby {
 

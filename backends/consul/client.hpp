@@ -6,7 +6,7 @@
 
 #include "backends/consul/messages.hpp"
 #include "backends/raft/leader_client.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::consul {
 

@@ -10,7 +10,7 @@
 #include "backends/raft/leader_deadlines.hpp"
 #include "backends/raft/member.hpp"
 #include "backends/raft/replicated_server.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::consul {
 namespace {

@@ -2,8 +2,8 @@
 // A Consul server: a member of its group, the leader's session timers and lock delays, and blocking
 // queries.
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::consul {
 

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "backends/etcd/messages.hpp"
-#include "core/destruction_order.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
+#include "env/destruction_order.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::etcd {
 

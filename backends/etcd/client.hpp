@@ -7,10 +7,10 @@
 
 #include "backends/etcd/calls.hpp"
 #include "backends/etcd/messages.hpp"
-#include "core/env.hpp"
-#include "core/lock.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::etcd {
 

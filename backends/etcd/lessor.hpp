@@ -8,8 +8,8 @@
 
 #include "backends/etcd/machine.hpp"
 #include "backends/raft/member.hpp"
-#include "core/env.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::etcd {
 

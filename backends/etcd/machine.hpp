@@ -11,7 +11,7 @@
 
 #include "backends/etcd/store.hpp"
 #include "backends/raft/state_machine.hpp"
-#include "core/env.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::etcd {
 

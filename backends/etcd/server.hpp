@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::etcd {
 

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "backends/etcd/client.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::etcd {
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "core/destruction_order.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
+#include "env/destruction_order.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::raft {
 

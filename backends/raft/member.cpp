@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "backends/raft/member_core.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::raft {
 namespace {

@@ -8,11 +8,11 @@
 
 #include "backends/raft/mistakes.hpp"
 #include "backends/raft/state_machine.hpp"
-#include "core/env.hpp"
-#include "core/lock.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
-#include "core/signal.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
+#include "env/signal.hpp"
 
 namespace lockstep::raft {
 

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "backends/raft/leader_client.hpp"
-#include "core/env.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::raft {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "core/message.hpp"
 #include "core/note.hpp"
+#include "env/message.hpp"
 
 namespace lockstep::raft {
 

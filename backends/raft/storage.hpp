@@ -4,8 +4,8 @@
 #include <string>
 
 #include "backends/raft/consensus.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::raft {
 

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "backends/records/record.hpp"
-#include "core/destruction_order.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
+#include "env/destruction_order.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::records {
 

@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "core/lock.hpp"
 #include "core/random.hpp"
 #include "core/scenario.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::records {
 

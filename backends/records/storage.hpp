@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "backends/records/store.hpp"
-#include "core/env.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::records {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "backends/redis/database.hpp"
-#include "core/env.hpp"
-#include "core/signal.hpp"
+#include "env/env.hpp"
+#include "env/signal.hpp"
 
 namespace lockstep::redis {
 

@@ -9,8 +9,8 @@
 
 #include "backends/redis/reply.hpp"
 #include "backends/redis/words.hpp"
-#include "core/destruction_order.hpp"
-#include "core/lock.hpp"
+#include "env/destruction_order.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "backends/redis/messages.hpp"
-#include "core/message.hpp"
+#include "env/message.hpp"
 
 namespace lockstep::redis {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

@@ -10,7 +10,7 @@
 #include "backends/redis/reply.hpp"
 #include "backends/redis/session.hpp"
 #include "backends/redis/text.hpp"
-#include "core/message.hpp"
+#include "env/message.hpp"
 
 namespace lockstep::redis {
 

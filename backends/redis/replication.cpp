@@ -8,7 +8,7 @@
 #include "backends/redis/messages.hpp"
 #include "backends/redis/persistence.hpp"
 #include "backends/redis/text.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::redis {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "backends/redis/database.hpp"
 #include "backends/redis/storage.hpp"
-#include "core/env.hpp"
-#include "core/signal.hpp"
+#include "env/env.hpp"
+#include "env/signal.hpp"
 
 namespace lockstep::redis {
 

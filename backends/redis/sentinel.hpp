@@ -14,8 +14,8 @@
 
 #include "backends/redis/client.hpp"
 #include "backends/redis/deployment.hpp"
-#include "core/destruction_order.hpp"
-#include "core/lock.hpp"
+#include "env/destruction_order.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

@@ -4,7 +4,7 @@
 
 #include "backends/redis/sentinel.hpp"
 #include "backends/redis/text.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::redis {
 

@@ -15,7 +15,7 @@
 #include "backends/redis/sentinel.hpp"
 #include "backends/redis/storage.hpp"
 #include "backends/redis/text.hpp"
-#include "core/signal.hpp"
+#include "env/signal.hpp"
 
 namespace lockstep::redis {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "backends/redis/database.hpp"
-#include "core/env.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::redis {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "backends/sql/statement.hpp"
-#include "core/env.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::sql {
 

@@ -3,8 +3,8 @@
 // been silent for too long, as pg_auto_failover's monitor does. Servers ask it when they start, so
 // one that was deposed comes back as a standby.
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::sql {
 

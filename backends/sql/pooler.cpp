@@ -8,7 +8,7 @@
 
 #include "backends/sql/driver.hpp"
 #include "backends/sql/server.hpp"
-#include "core/destruction_order.hpp"
+#include "env/destruction_order.hpp"
 
 namespace lockstep::sql {
 namespace {

@@ -2,8 +2,8 @@
 // A transaction-pooling proxy like pgbouncer: clients share sessions of the server, and one of
 // them belongs to a client from the first statement of a transaction to its last.
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::sql {
 

@@ -18,9 +18,9 @@
 #include <string>
 #include <vector>
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::sql {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "backends/sql/database.hpp"
-#include "core/env.hpp"
 #include "core/settings.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::sql {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::zookeeper {
 namespace {

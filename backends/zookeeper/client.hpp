@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "backends/zookeeper/messages.hpp"
-#include "core/env.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
-#include "core/signal.hpp"
+#include "env/env.hpp"
+#include "env/signal.hpp"
 
 namespace lockstep::zookeeper {
 

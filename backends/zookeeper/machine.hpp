@@ -10,7 +10,7 @@
 #include "backends/queue.hpp"
 #include "backends/raft/state_machine.hpp"
 #include "backends/zookeeper/tree.hpp"
-#include "core/env.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::zookeeper {
 

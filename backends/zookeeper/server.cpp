@@ -11,7 +11,7 @@
 #include "backends/zookeeper/machine.hpp"
 #include "backends/zookeeper/messages.hpp"
 #include "backends/zookeeper/watches.hpp"
-#include "core/destruction_order.hpp"
+#include "env/destruction_order.hpp"
 
 namespace lockstep::zookeeper {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::zookeeper {
 

@@ -113,7 +113,7 @@ Verdict judge_queue(const Case& judged, const Operations& operations) {
   for (const Wait& earlier : waits) {
     for (const Wait& later : waits) {
       if (!overtook(later, earlier)) continue;
-      Story story(judged);
+      EvidenceList story(judged);
       story.did(*earlier.operation->invoked);
       story.happened(*later.grant);
       for (const FaultSpan& fault : judged.record.faults) {
@@ -145,7 +145,7 @@ Verdict judge(const Case& judged) {
     return waits_overlapped(*operations) ? holds(claimed, "no waiting client was overtaken")
                                          : not_tested(claimed, no_two_waiters);
   }
-  const Story story(judged);
+  const EvidenceList story(judged);
   std::string figure = fmt::format(
       "{} waited for {} from {} and was overtaken {}", story.who(most.waiter->process()),
       most.waiter->key(), at_text(most.waiter->invoked->time),

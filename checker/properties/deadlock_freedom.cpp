@@ -77,7 +77,7 @@ class Liveness {
   /// When it was over: its return, the death of its process, or the end of the run.
   WorldTime end_of(const Operation& operation) const {
     if (operation.completed != nullptr) return operation.completed->time;
-    const Story story(judged_);
+    const EvidenceList story(judged_);
     const std::string node = story.who(operation.process());
     for (const NodeSpan& span : record_.nodes) {
       const bool alive = span.state == "up" || span.state == "paused";
@@ -129,7 +129,7 @@ class Liveness {
     const auto cycle = cycle_at(limit, *lock.lock);
     if (cycle.empty()) {
       if (const Belief* holder = held_throughout(*lock.lock, limit)) {
-        const Story story(judged_);
+        const EvidenceList story(judged_);
         return unknown(claimed(),
                        fmt::format("{} thought it held {} the whole time, and never released it",
                                    story.who(holder->process), *lock.lock));
@@ -169,7 +169,7 @@ class Liveness {
                                  length_text(limit - record_.ended_at),
                                  length_text(judged_.liveness_bound), judged_.locks_at_once));
     }
-    Story story(judged_);
+    EvidenceList story(judged_);
     story.believed(*last);
     std::string what = fmt::format(
         "livelock: {} acquires succeeded during {} without faults, starting at {}, but no client "
@@ -226,7 +226,7 @@ class Liveness {
 
   Verdict stuck(const Waiting& lock, WorldTime limit,
                 const std::vector<std::int64_t>& cycle) const {
-    Story story(judged_);
+    EvidenceList story(judged_);
     std::vector<std::int64_t> told;
     for (auto at = lock.attempts.rbegin(); at != lock.attempts.rend(); ++at) {
       const Operation& attempt = **at;  // the last of each process
@@ -255,7 +255,7 @@ class Liveness {
   };
 
   Standstill standstill(const Waiting& lock, WorldTime limit,
-                        const std::vector<std::int64_t>& cycle, Story& story) const {
+                        const std::vector<std::int64_t>& cycle, EvidenceList& story) const {
     if (auto found = service_gone(lock, limit)) return std::move(*found);
     if (cycle.size() > 1) {
       return {BreachKind::wait_cycle, "cycle: " + told_cycle(cycle, limit, story)};
@@ -354,7 +354,7 @@ class Liveness {
       });
     };
     if (!std::ranges::all_of(lock.attempts, turned_away)) return std::nullopt;
-    const Story story(judged_);
+    const EvidenceList story(judged_);
     const TurnedAwaySpan& first = record_.turned_away.front();
     return Standstill{
         BreachKind::refused_session,
@@ -381,7 +381,7 @@ class Liveness {
 
   /// "client-1 holds lock-1 and waits for lock-2, which client-2 holds; client-2 ...".
   std::string told_cycle(const std::vector<std::int64_t>& cycle, WorldTime limit,
-                         Story& story) const {
+                         EvidenceList& story) const {
     std::vector<CycleStep> steps;
     const Ledger ledger(record_);
     for (std::size_t i = 0; i < cycle.size(); ++i) {

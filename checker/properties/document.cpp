@@ -65,7 +65,7 @@ class Readers {
   }
 
   Verdict torn_read(const Reading& reading, const ResourceEvent& last) const {
-    Story story(judged_);
+    EvidenceList story(judged_);
     story.accessed(*reading.first);
     story.accessed(*reading.written);
     story.accessed(last);

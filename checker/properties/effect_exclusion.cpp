@@ -25,7 +25,7 @@ Verdict judge(const Case& judged) {
   }
   const auto found = first_interleaving(judged.record, judged.claims.permits);
   if (!found) return no_interleaving(judged.record, claimed);
-  Story story(judged);
+  EvidenceList story(judged);
   std::string what = tell(judged, story, *found);
   const bool kept_out = claimed || within_lock_delay(judged, *found->inside) ||
                         within_lock_delay(judged, *found->after);

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/case.hpp"
+#include "checker/case.hpp"
 
 namespace lockstep {
 

@@ -31,7 +31,7 @@ const ResourceEvent*& highest_at(std::vector<const ResourceEvent*>& all,
 
 Verdict token_fell(const Case& judged, bool claimed, const ResourceEvent& high,
                    const ResourceEvent& low) {
-  Story story(judged);
+  EvidenceList story(judged);
   story.accessed(high);
   story.accessed(low);
   std::string what = fmt::format(
@@ -46,7 +46,7 @@ Verdict token_fell(const Case& judged, bool claimed, const ResourceEvent& high,
 
 Verdict holder_fenced(const Case& judged, bool claimed, const ResourceEvent& refused,
                       const Belief& belief, const Grant& grant) {
-  Story story(judged);
+  EvidenceList story(judged);
   story.granted(grant);
   story.believed(belief);
   story.accessed(refused);
@@ -91,7 +91,7 @@ Verdict judge(const Case& judged) {
     }
   }
   if (const auto found = first_lost_update(record)) {
-    Story story(judged);
+    EvidenceList story(judged);
     story.accessed(*found->replaced);
     story.accessed(*found->replacing);
     std::string what = fmt::format(

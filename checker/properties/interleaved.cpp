@@ -11,7 +11,7 @@ std::string_view access_name(const ResourceEvent& event) {
   return event.access.write ? "write" : "read";
 }
 
-std::string how(const Case& judged, Story& story, const ResourceEvent& a, const ResourceEvent& b,
+std::string how(const Case& judged, EvidenceList& story, const ResourceEvent& a, const ResourceEvent& b,
                 WorldTime until) {
   const Belief* of_a = belief_of(judged.record, a.access.section);
   const Belief* of_b = belief_of(judged.record, b.access.section);
@@ -29,7 +29,7 @@ std::string how(const Case& judged, Story& story, const ResourceEvent& a, const 
 
 }  // namespace
 
-std::string tell(const Case& judged, Story& story, const Interleaving& found) {
+std::string tell(const Case& judged, EvidenceList& story, const Interleaving& found) {
   const WorldTime at = found.after->at;
   const std::string cause = how(judged, story, *found.before, *found.inside, at);
   story.accessed(*found.before);

@@ -58,7 +58,7 @@ std::map<std::string, Job> jobs_of(const Record& record) {
 }
 
 Verdict ran_twice(const Case& judged, const std::string& name, const Job& job) {
-  Story story(judged);
+  EvidenceList story(judged);
   const ResourceEvent& first = *job.runs[0];
   const ResourceEvent& second = *job.runs[1];
   const Belief* of_first = belief_of(judged.record, first.access.section);
@@ -90,7 +90,7 @@ Verdict ran_twice(const Case& judged, const std::string& name, const Job& job) {
 }
 
 Verdict never_ran(const Case& judged, const std::string& name, const Job& job) {
-  Story story(judged);
+  EvidenceList story(judged);
   story.did(*job.last);
   std::string what =
       fmt::format("job {} was attempted after all faults ended but never ran: {} gave up", name,

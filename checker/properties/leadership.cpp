@@ -21,7 +21,7 @@ Verdict one_per_term(const Case& judged) {
     const auto [known, is_new] = leaders.emplace(belief.token, &belief);
     const Belief& first = *known->second;
     if (is_new || first.process == belief.process) continue;
-    Story story(judged);
+    EvidenceList story(judged);
     story.believed(first);
     story.believed(belief);
     std::string what = fmt::format(
@@ -52,7 +52,7 @@ Verdict deposed_are_refused(const Case& judged) {
       newest = &event;
       continue;
     }
-    Story story(judged);
+    EvidenceList story(judged);
     story.accessed(*newest);
     story.accessed(event);
     std::string what = fmt::format(

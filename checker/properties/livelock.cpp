@@ -67,7 +67,7 @@ Verdict check_livelock(const Case& judged) {
   if (times <= max_futile_rounds) {
     return holds(false, "clients that acquired one lock soon acquired the others that they needed");
   }
-  Story story(judged);
+  EvidenceList story(judged);
   story.believed(*futile.first);
   story.believed(*futile.last);
   std::string what = fmt::format(

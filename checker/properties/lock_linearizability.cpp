@@ -23,7 +23,7 @@ constexpr std::string_view it_fits =
     "acquires and releases are linearizable as a mutex with leases";
 
 /// What took the holder's grant away although no lease had expired, up to `until`; told.
-std::string taken_away(const Record& record, Story& story, const Operation& holder,
+std::string taken_away(const Record& record, EvidenceList& story, const Operation& holder,
                        const std::string& lock, WorldTime until) {
   std::string told;
   const WorldTime since =
@@ -49,7 +49,7 @@ std::string taken_away(const Record& record, Story& story, const Operation& hold
 }
 
 Verdict not_linearizable(const Case& judged, bool claimed, const LeaseFinding& found) {
-  Story story(judged);
+  EvidenceList story(judged);
   const Op& stuck = *found.stuck->completed;
   story.did(stuck);
   std::string held = "is free";

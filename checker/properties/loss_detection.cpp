@@ -31,7 +31,7 @@ Verdict judge(const Case& judged) {
     its_grant = grant;
   }
   if (slowest == nullptr) return holds(false, "no client thought it held a lock after losing it");
-  const Story story(judged);
+  const EvidenceList story(judged);
   return holds(false, fmt::format("{} thought it held the lock for {} after its {}",
                                   story.who(slowest->process), length_text(longest),
                                   fate_of(story, *its_grant->ended)));

@@ -59,7 +59,7 @@ class Audit {
                        [](const Belief* b) { return b->end == BeliefEnd::crashed; });
   }
   const NodeSpan* death_of(const Transfer& transfer) const {
-    const Story story(judged_);
+    const EvidenceList story(judged_);
     const std::string name = story.who(transfer.process);
     for (const NodeSpan& span : record_.nodes) {
       const bool alive = span.state == "up" || span.state == "paused";
@@ -140,7 +140,7 @@ class Audit {
     note({last, sum, &transfer, nullptr}, sum - total_ == moved_by_cut(at));
   }
 
-  std::string what_was_found(const Story& story, const Found& found) const {
+  std::string what_was_found(const EvidenceList& story, const Found& found) const {
     if (found.below != nullptr) {
       return fmt::format("{} fell to {} at {}", found.below->access.resource,
                          found.below->access.value, at_text(found.at));
@@ -154,7 +154,7 @@ class Audit {
   }
 
   Verdict lock_broken() const {
-    Story story(judged_);
+    EvidenceList story(judged_);
     std::string what = "mutual exclusion failed: " + what_was_found(story, broken_);
     if (broken_.reader != nullptr) tell_reading(story, *broken_.reader);
     tell_last_writes(story, broken_.at);
@@ -168,7 +168,7 @@ class Audit {
   }
 
   Verdict not_atomic() const {
-    Story story(judged_);
+    EvidenceList story(judged_);
     const Transfer& cut = **std::min_element(
         cut_.begin(), cut_.end(),
         [](const Transfer* a, const Transfer* b) { return a->first_write() < b->first_write(); });
@@ -186,7 +186,7 @@ class Audit {
                     {BreachKind::cut_section});
   }
 
-  std::string how_it_was_cut(Story& story, const Transfer& cut) const {
+  std::string how_it_was_cut(EvidenceList& story, const Transfer& cut) const {
     if (cut.refused != nullptr) {
       story.did(*cut.refused);
       return fmt::format("its write of {} was rejected ({})", cut.refused->key, cut.refused->error);
@@ -199,7 +199,7 @@ class Audit {
     return "never wrote again";
   }
 
-  void tell_reading(Story& story, const Transfer& reader) const {
+  void tell_reading(EvidenceList& story, const Transfer& reader) const {
     for (const Belief* belief : reader.beliefs) story.believed(*belief);
     for (std::size_t account = 0; account < accounts; ++account) {
       if (reader.read_at[account] != nullptr) story.accessed(*reader.read_at[account]);
@@ -208,7 +208,7 @@ class Audit {
   }
 
   /// The last write of each account before an instant.
-  void tell_last_writes(Story& story, WorldTime at) const {
+  void tell_last_writes(EvidenceList& story, WorldTime at) const {
     std::array<const ResourceEvent*, accounts> last{};
     for (const ResourceEvent& event : record_.resource) {
       const std::size_t account = account_of(event.access.resource);

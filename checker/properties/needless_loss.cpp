@@ -8,7 +8,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
-#include "core/lock_use.hpp"
+#include "checker/usage/lock_use.hpp"
 
 namespace lockstep {
 namespace {
@@ -87,7 +87,7 @@ Verdict check_needless_loss(const Case& judged) {
     first = &belief;
   }
   if (first == nullptr) return holds(false, std::string(no_early_loss));
-  const Story story(judged);
+  const EvidenceList story(judged);
   return holds(false,
                fmt::format("{} gave up {} at {}, although it was valid until {} ({} too early)",
                            story.who(first->process), first->lock, at_text(first->to),

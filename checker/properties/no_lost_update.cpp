@@ -16,7 +16,7 @@ bool is_claimed(const Case& judged) {
          judged.scenario.resource == ResourcePolicy::compare_version;
 }
 
-void tell_section(const Case& judged, Story& story, const ResourceEvent& write) {
+void tell_section(const Case& judged, EvidenceList& story, const ResourceEvent& write) {
   if (const Belief* belief = belief_of(judged.record, write.access.section)) {
     story.believed(*belief);
   }
@@ -26,7 +26,7 @@ void tell_section(const Case& judged, Story& story, const ResourceEvent& write) 
 
 /// ": client-1's write of 3 came again ...", with what let it in; empty when no old write came.
 /// `lost`: where it is known which writes met, it is one of them.
-std::string how_a_copy_came(const Case& judged, Story& story, const LostUpdate* lost = nullptr) {
+std::string how_a_copy_came(const Case& judged, EvidenceList& story, const LostUpdate* lost = nullptr) {
   if (judged.scenario.resource != ResourcePolicy::same_store) return {};
   const auto copy = first_late_copy(judged.scenario, judged.record);
   if (!copy) return {};
@@ -53,7 +53,7 @@ Verdict lost(const Case& judged, bool claimed, const LostUpdate& found) {
   const ResourceEvent& first = *found.replaced;
   const ResourceEvent& second = *found.replacing;
   claimed = claimed || within_lock_delay(judged, first) || within_lock_delay(judged, second);
-  Story story(judged);
+  EvidenceList story(judged);
   tell_section(judged, story, first);
   tell_section(judged, story, second);
   const Belief* of_first = belief_of(judged.record, first.access.section);
@@ -184,7 +184,7 @@ Verdict nothing_lost(const Case& judged, bool claimed) {
         claimed,
         fmt::format("{}'s write of {} to {} at {} may be based on an old read, which would lose an "
                     "update. To decide this, send the ETag that each write is based on in If-Match",
-                    Story(judged).who(unclear->process), unclear->access.value,
+                    EvidenceList(judged).who(unclear->process), unclear->access.value,
                     unclear->access.resource, at_text(unclear->at)));
   }
   // The lock's own store does not report every read.
@@ -217,7 +217,7 @@ Verdict judge(const Case& judged) {
                             : increments(record, resource, sends_again(judged.scenario));
     const std::int64_t risen = counter.last->access.value - counter.began;
     if (risen >= count.acknowledged && risen <= count.acknowledged + count.indeterminate) continue;
-    Story story(judged);
+    EvidenceList story(judged);
     story.accessed(*counter.last);
     if (count.last != nullptr) story.did(*count.last);
     const std::string how = how_a_copy_came(judged, story);

@@ -77,7 +77,7 @@ class Stock {
   }
 
   Verdict wrong(const Found& found, std::string what) const {
-    Story story(judged_);
+    EvidenceList story(judged_);
     what += fmt::format(" at {}", at_text(found.at->at));
     bool promised = claimed();
     if (const auto lost = first_lost_update(judged_.record)) {

@@ -6,7 +6,7 @@
 #include <cassert>
 
 #include "checker/properties/verdicts.hpp"
-#include "core/holders.hpp"
+#include "checker/usage/holders.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep {
@@ -104,7 +104,7 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
   assert(std::ranges::all_of(active, [late](const Belief* other) {
     return other->lock == late->lock && other->from <= late->from && late->from < other->to;
   }));
-  Story story(judged);
+  EvidenceList story(judged);
   const Ledger ledger(record);
   const Belief& first = **std::min_element(
       active.begin(), active.end(),

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "core/case.hpp"
+#include "checker/case.hpp"
 #include "core/verdict.hpp"
 
 namespace lockstep {

@@ -12,7 +12,7 @@
 #include "checker/properties/overlap.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
-#include "core/holders.hpp"
+#include "checker/usage/holders.hpp"
 
 namespace lockstep {
 namespace {
@@ -110,7 +110,7 @@ const ResourceEvent* too_many_users(const Case& judged) {
 }
 
 Verdict crowded(const Case& judged, const ResourceEvent& event) {
-  Story story(judged);
+  EvidenceList story(judged);
   const auto& events = judged.record.resource;
   std::int64_t told = 0;
   for (const ResourceEvent* one = &event; told <= judged.claims.permits; --one, ++told) {
@@ -124,7 +124,7 @@ Verdict crowded(const Case& judged, const ResourceEvent& event) {
 }
 
 Verdict leaked(const Case& judged, const Permits& permits, const Operation& attempt) {
-  Story story(judged);
+  EvidenceList story(judged);
   story.did(*attempt.invoked);
   story.did(*attempt.completed);
   const std::int64_t taken = permits.most_taken(attempt);

@@ -31,7 +31,7 @@ Verdict check_recovery(const Case& judged) {
     died = &belief;
   }
   if (died == nullptr) return not_tested(false, "no holder crashed");
-  const Story story(judged);
+  const EvidenceList story(judged);
   return holds(false, fmt::format("{} crashed while holding {} at {}, and no client held it for {}",
                                   story.who(died->process), died->lock, at_text(died->to),
                                   length_text(longest)));

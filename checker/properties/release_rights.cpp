@@ -11,7 +11,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
-#include "core/foreign_release.hpp"
+#include "checker/usage/foreign_release.hpp"
 
 namespace lockstep {
 namespace {
@@ -101,7 +101,7 @@ class Meddling {
   Verdict told(
       const ServiceEvent& event, bool claimed, BreachKind kind,
       fmt::format_string<std::string, const std::string&, std::string, std::string> words) {
-    Story story(judged_);
+    EvidenceList story(judged_);
     if (const Belief* belief = believed_after(record_, event)) story.believed(*belief);
     story.happened(event);
     std::string what = fmt::format(words, story.who(event.by), event.lock, at_text(event.at),
@@ -116,7 +116,7 @@ class Meddling {
   std::map<std::string_view, WorldTime> extended_;  // when each lock was last granted or renewed
 };
 
-std::string wrong_release(const Case& judged, const Story& story, const ServiceEvent& event,
+std::string wrong_release(const Case& judged, const EvidenceList& story, const ServiceEvent& event,
                           std::int64_t by) {
   if (by != event.holder) {
     return fmt::format("{} released {} at {}, although {} owned it", story.who(by), event.lock,
@@ -160,7 +160,7 @@ Verdict judge(const Case& judged) {
     const bool foreign = by != event.holder;
     const Belief* belief = believed_after(record, event);
     if (!foreign && (belief == nullptr || has_another(ledger, event))) continue;
-    Story story(judged);
+    EvidenceList story(judged);
     if (belief != nullptr) story.believed(*belief);
     story.happened(event);
     for (const Op& op : record.history) {

@@ -28,7 +28,7 @@ Verdict judge(const Case& judged) {
     };
     if (std::count_if(live.begin(), live.end(), rivals) >= judged.claims.permits) {
       const Grant& first = **std::find_if(live.begin(), live.end(), rivals);
-      Story story(judged);
+      EvidenceList story(judged);
       story.granted(first);
       story.granted(grant);
       story.lost(first);

@@ -47,7 +47,7 @@ std::string length_text(Duration length) {
   return to_text(Duration(std::chrono::round<std::chrono::milliseconds>(length)));
 }
 
-std::string fate_of(const Story& story, const ServiceEvent& end) {
+std::string fate_of(const EvidenceList& story, const ServiceEvent& end) {
   std::string_view noun = "grant";
   std::string verb;
   switch (end.change) {
@@ -79,23 +79,23 @@ bool is_staler(const Ledger& ledger, const Belief& a, const Belief& b) {
   return a.from < b.from;
 }
 
-std::string Story::who(std::int64_t process) const {
+std::string EvidenceList::who(std::int64_t process) const {
   if (process >= 0 && static_cast<std::size_t>(process) < record_.processes.size()) {
     return record_.processes[static_cast<std::size_t>(process)];
   }
   return fmt::format("process {}", process);
 }
 
-std::string Story::by_whom(const ServiceEvent& event) const {
+std::string EvidenceList::by_whom(const ServiceEvent& event) const {
   return event.by >= 0 ? who(event.by) : event.server;
 }
 
-void Story::add(WorldTime at, std::string who, Told told, std::int64_t op) {
+void EvidenceList::add(WorldTime at, std::string who, Told told, std::int64_t op) {
   evidence_.push_back(
       {at, std::move(who), std::move(told.text), op, told.source, std::move(told.sort)});
 }
 
-void Story::believed(const Belief& belief) {
+void EvidenceList::believed(const Belief& belief) {
   const Source source = source_of(record_.beliefs, belief);
   add(belief.from, who(belief.process),
       {"believes", fmt::format("thinks it holds {}{}", belief.lock, with_token(belief.token)),
@@ -110,15 +110,15 @@ void Story::believed(const Belief& belief) {
        {}});
 }
 
-void Story::granted(const Grant& grant) {
+void EvidenceList::granted(const Grant& grant) {
   happened(*grant.begun);
 }
 
-void Story::lost(const Grant& grant) {
+void EvidenceList::lost(const Grant& grant) {
   if (grant.ended != nullptr) happened(*grant.ended);
 }
 
-void Story::happened(const ServiceEvent& event) {
+void EvidenceList::happened(const ServiceEvent& event) {
   const std::string holder = event.holder >= 0 ? who(event.holder) : event.owner;
   const Source source = source_of(record_.service, event);
   switch (event.change) {
@@ -151,7 +151,7 @@ void Story::happened(const ServiceEvent& event) {
   }
 }
 
-void Story::accessed(const ResourceEvent& event) {
+void EvidenceList::accessed(const ResourceEvent& event) {
   const ResourceAccess& access = event.access;
   const std::string token = with_token(access.token);
   const Source source = source_of(record_.resource, event);
@@ -176,7 +176,7 @@ void Story::accessed(const ResourceEvent& event) {
   }
 }
 
-void Story::struck(const FaultSpan& fault) {
+void EvidenceList::struck(const FaultSpan& fault) {
   add(fault.from, "nemesis", {{}, fault.text, source_of(record_.faults, fault)});
 }
 
@@ -205,7 +205,7 @@ std::string sentence_of(const Op& op) {
 
 }  // namespace
 
-void Story::did(const Op& op) {
+void EvidenceList::did(const Op& op) {
   // Of an error with a cause, such as "not sent: no connection", the sort is the cause.
   const std::size_t cause = op.error.rfind(": ");
   const std::string ending = cause == std::string::npos
@@ -216,7 +216,7 @@ void Story::did(const Op& op) {
       op.index);
 }
 
-std::string Story::how_it_came(const Ledger& ledger, const Belief& stale, const Belief& rival,
+std::string EvidenceList::how_it_came(const Ledger& ledger, const Belief& stale, const Belief& rival,
                                WorldTime until) {
   const Grant* lost_grant = ledger.of(stale);
   const Grant* second = ledger.of(rival);
@@ -235,7 +235,7 @@ std::string Story::how_it_came(const Ledger& ledger, const Belief& stale, const 
   return phrase;
 }
 
-std::vector<Evidence> Story::tell() && {
+std::vector<Evidence> EvidenceList::tell() && {
   sort_stably_by(evidence_, &Evidence::at);
   std::vector<Evidence> told;
   for (Evidence& next : evidence_) {

@@ -5,15 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "checker/case.hpp"
 #include "checker/properties/ledger.hpp"
-#include "core/case.hpp"
 #include "core/verdict.hpp"
 
 namespace lockstep {
 
-class Story {
+class EvidenceList {
  public:
-  explicit Story(const Case& judged) : judged_(judged), record_(judged.record) {}
+  explicit EvidenceList(const Case& judged) : judged_(judged), record_(judged.record) {}
 
   // What happened, in any order and as often as one likes.
   void believed(const Belief& belief);
@@ -53,7 +53,7 @@ class Story {
 
 /// "lease of lock-1 expired at 3.300 s", "grant of lock-1 was released by client-2 at ...": what
 /// became of a grant, after "its".
-std::string fate_of(const Story& story, const ServiceEvent& end);
+std::string fate_of(const EvidenceList& story, const ServiceEvent& end);
 
 /// "3.300 s".
 std::string at_text(WorldTime at);

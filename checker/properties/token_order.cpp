@@ -19,7 +19,7 @@ struct Tokened {
 };
 
 Verdict fell(const Case& judged, bool claimed, const Tokened& first, const Tokened& second) {
-  Story story(judged);
+  EvidenceList story(judged);
   for (const Tokened* one : {&first, &second}) {
     story.granted(*one->grant);
     story.believed(*one->belief);
@@ -43,7 +43,7 @@ std::optional<Verdict> repeated_token(const Case& judged) {
     if (belief.token == 0 || belief.shared) continue;
     const Belief& first =
         *first_with.try_emplace({belief.lock, belief.token}, &belief).first->second;
-    Story story(judged);
+    EvidenceList story(judged);
     if (story.who(first.process) == story.who(belief.process)) continue;
     story.believed(first);
     story.believed(belief);

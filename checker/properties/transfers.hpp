@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/case.hpp"
+#include "checker/case.hpp"
 
 namespace lockstep {
 

@@ -23,7 +23,7 @@ inline Verdict not_tested(bool claimed, std::string_view reason) {
   verdict.tested = false;
   return verdict;
 }
-inline Verdict violated(bool claimed, WorldTime at, std::string explanation, Story&& story,
+inline Verdict violated(bool claimed, WorldTime at, std::string explanation, EvidenceList&& story,
                         const Breach& breach = {}) {
   Verdict verdict{{}, Status::violated, claimed, std::move(explanation), std::move(story).tell(),
                   at};

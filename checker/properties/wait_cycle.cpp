@@ -91,7 +91,7 @@ class Watch {
 };
 
 /// What first let one of them go on.
-std::string how_it_ended(const Case& judged, Story& story, const Cycle& cycle) {
+std::string how_it_ended(const Case& judged, EvidenceList& story, const Cycle& cycle) {
   const Record& record = judged.record;
   for (const Op& op : record.history) {
     if (op.index <= cycle.closed_by->index || op.f != "acquire" || op.type == OpType::invoke) {
@@ -137,7 +137,7 @@ Verdict judge(const Case& judged) {
   if (only_tries(judged.scenario))
     return holds(false, "clients never wait for a lock while they hold another");
   if (!cycle) return holds(false, "no clients waited for each other");
-  Story story(judged);
+  EvidenceList story(judged);
   for (const Op& op : judged.record.history) {
     if (op.index > cycle->closed_by->index) break;
     // The last call of each is the one that it waits in.

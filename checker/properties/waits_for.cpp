@@ -65,7 +65,7 @@ std::vector<std::int64_t> find_cycle(std::span<const WaitsFor> edges) {
   return cycle;
 }
 
-std::string tell_cycle(const Story& story, std::span<const CycleStep> steps) {
+std::string tell_cycle(const EvidenceList& story, std::span<const CycleStep> steps) {
   std::string told;
   for (const CycleStep& step : steps) {
     told += fmt::format("{}{} waits for {}, which {} holds", told.empty() ? "" : "; ",

@@ -27,6 +27,6 @@ struct CycleStep {
 };
 
 /// "client-1 waits for lock-2, which client-2 holds; client-2 waits for ...".
-std::string tell_cycle(const Story& story, std::span<const CycleStep> steps);
+std::string tell_cycle(const EvidenceList& story, std::span<const CycleStep> steps);
 
 }  // namespace lockstep

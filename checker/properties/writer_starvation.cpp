@@ -64,7 +64,7 @@ Verdict judge(const Case& judged) {
     contended = contended || met_a_reader(*operations, i);
     most = std::max(most, readers.size());
     if (readers.size() <= bound) continue;
-    Story story(judged);
+    EvidenceList story(judged);
     story.did(*writer.invoked);
     for (const Operation* reader : readers) story.did(*reader->completed);
     std::string what = fmt::format(

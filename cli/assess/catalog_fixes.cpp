@@ -7,10 +7,10 @@
 #include "backends/backend.hpp"
 #include "cli/assess/other_lock.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/run.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -43,10 +43,10 @@ class Recommender {
       : job_(job), finished_(finished), pool_(pool), should_stop_(should_stop) {}
 
   void fix_bugs(const Defect& defect) {
-    reports::Fix fix{.text = defect.description + " " + defect.fix};
+    Fix fix{.text = defect.description + " " + defect.fix};
     if (const std::uint64_t runs = passing_runs(defect, FindingKind::bug); runs > 0) {
       fix = {fmt::format("{} With this fix, {} showed no bug in {} with the same faults.", fix.text,
-                         defect.corrected, reports::counted(runs, "run")),
+                         defect.corrected, counted(runs, "run")),
              true, "lockstep test" + words_of(request_for(defect), true)};
     }
     for (reports::TestFinding& finding : finished_.report.findings) {
@@ -69,7 +69,7 @@ class Recommender {
       finding.diagnosis.fix = {
           fmt::format("Use a replicated lock with fencing tokens, and make the resource reject old "
                       "ones. {} then passed {} with the same faults.",
-                      other.corrected, reports::counted(runs, "run")),
+                      other.corrected, counted(runs, "run")),
           true, "lockstep test" + words_of(request_for(other), true)};
     }
   }
@@ -132,7 +132,7 @@ void recommend_locks(const TestJob& job, FinishedTest& finished, WorkerPool& poo
   }
   if (defect != nullptr) recommender.fix_bugs(*defect);
   for (reports::TestFinding& finding : report.findings) {
-    reports::Fix& fix = finding.diagnosis.fix;
+    Fix& fix = finding.diagnosis.fix;
     if (!fix.verified)
       fix.text += fix.text.empty() ? "Lockstep has no verified fix."
                                    : " Lockstep has not verified this fix.";

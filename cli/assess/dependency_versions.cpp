@@ -9,11 +9,11 @@
 
 #include "cli/build.hpp"
 #include "cli/output/file.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -64,7 +64,7 @@ void add_command(const deployment::NodeGroup& group, Versions& versions) {
 
 Versions dependency_versions(const Scenario& scenario) {
   Versions versions{{"lockstep", build_version()}};
-  if (!reports::uses_real_programs(scenario)) return versions;
+  if (!uses_real_programs(scenario)) return versions;
   const auto loaded = deployment::deployment_of(scenario.lock_settings);
   if (!loaded) return versions;
   for (const auto* groups : {&(*loaded)->services, &(*loaded)->programs}) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "checker/violation.hpp"
 #include "cli/assess/recorded/endpoint_report.hpp"
 #include "cli/assess/recorded/load_recording.hpp"
 #include "cli/assess/test_estimate.hpp"
@@ -16,10 +17,12 @@
 #include "core/events.hpp"
 #include "core/program_settings.hpp"
 #include "core/sqlite_event.hpp"
-#include "core/violation.hpp"
-#include "core/without_digits.hpp"
 #include "core/without_ids.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/text/without_digits.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/profile.hpp"
@@ -29,10 +32,7 @@
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/text.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/text/answer.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep {
 namespace {
@@ -144,7 +144,7 @@ TextLines error_lines(const Outcome& outcome, const EventLog& log) {
     if (is_output && repeats_an_exit_message(event, outcome)) continue;
     errors.add(fmt::format(
         "{} {}: {}", is_output ? event.client : event.server, is_output ? "printed" : "answered",
-        reports::shortened(is_output ? event.shape : event.result.text, longest_dry_quote)));
+        shortened(is_output ? event.shape : event.result.text, longest_dry_quote)));
   }
   TextLines lines = errors.lines();
   std::set<std::string> statuses;
@@ -155,7 +155,7 @@ TextLines error_lines(const Outcome& outcome, const EventLog& log) {
     std::string body = event.result.rows[0][0].bytes;
     std::ranges::replace_if(body, [](char c) { return c == '\n' || c == '\r'; }, ' ');
     lines.push_back(fmt::format("{} answered {} with {}: {}", event.server, event.text,
-                                event.result.code, reports::shortened(body, longest_dry_quote)));
+                                event.result.code, shortened(body, longest_dry_quote)));
   }
   for (const ProgramError& error : outcome.program_errors)
     lines.insert(lines.begin(),
@@ -184,7 +184,7 @@ TextLines request_lines(const EventLog& log, bool of_application) {
     } else if (event.action != Event::Action::setup) {
       const std::string result = event.result.text.empty() ? "no response" : event.result.text;
       requests.add(fmt::format("{}{}{}", of_application ? event.server + ": " : "",
-                               reports::shortened(event.shape, longest_dry_quote),
+                               shortened(event.shape, longest_dry_quote),
                                is_http ? " -> " + result : ""));
     }
   }
@@ -209,9 +209,9 @@ TextLines lock_lines(const Record& record) {
   TextLines lines;
   for (const auto& [lock, holds] : locks) {
     lines.push_back(fmt::format(
-        "{} (reported): {} by {}, the longest {}", reports::shortened(lock, longest_dry_quote),
-        reports::counted(holds.count, "hold"), reports::counted(holds.clients.size(), "client"),
-        reports::format_rounded(holds.longest)));
+        "{} (reported): {} by {}, the longest {}", shortened(lock, longest_dry_quote),
+        counted(holds.count, "hold"), counted(holds.clients.size(), "client"),
+        format_rounded(holds.longest)));
   }
   lines.insert(lines.end(), record.application.inferred.begin(), record.application.inferred.end());
   return lines;
@@ -262,7 +262,7 @@ TextLines warning_lines(const TestJob& job, const Outcome& outcome, const EventL
       continue;
     lines.push_back(fmt::format(
         "load {} ({}) never succeeds, so a test cannot pass. Its first reply was \"{}\"", i + 1,
-        load.name, reports::shortened(load.first_reply, longest_dry_quote)));
+        load.name, shortened(load.first_reply, longest_dry_quote)));
   }
   const std::vector<LoadRequest>& requests = outcome.record.application.requests;
   if (2 * std::ranges::count(requests, RequestResult::unknown, &LoadRequest::result) >
@@ -314,8 +314,8 @@ std::string dry_text(const std::vector<DrySection>& sections, bool is_verbose) {
     }
     if (lines.empty()) lines.emplace_back("none");
     for (std::size_t i = 0; i < lines.size(); ++i)
-      text += reports::padded(i == 0 ? section.label : "", indent) +
-              reports::wrapped(reports::printable(lines[i]), indent + 2) + "\n";
+      text += padded(i == 0 ? section.label : "", indent) +
+              wrapped(printable(lines[i]), indent + 2) + "\n";
   }
   return text;
 }
@@ -329,7 +329,7 @@ std::vector<std::string> omissions_of(const Scenario& scenario) {
 }
 
 Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
-  if (!reports::uses_real_programs(typed.options.base))
+  if (!uses_real_programs(typed.options.base))
     return wrong_usage("a dry run is for real programs", "--dry-run", "remove this option");
   std::optional<TestProgress> progress(std::in_place, context.terminal, longest_test);
   const TestJob job = with_recorded_loads(with_warm_up(typed, nullptr), *progress, nullptr);
@@ -381,7 +381,7 @@ Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
     });
     // Only the whole test can say BUG, RISK or PASS.
     const char* const label = status == "unknown" ? "UNKNOWN  " : "Dry run: ";
-    context.terminal.out << fmt::format("{}{}\n", label, reports::printable(summary));
+    context.terminal.out << fmt::format("{}{}\n", label, printable(summary));
     if (!context.terminal.quiet) {
       context.terminal.out << fmt::format("\n{}\n{}\n", dry_text(sections, job.request.verbose),
                                           status == "unknown"

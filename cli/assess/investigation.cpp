@@ -71,14 +71,14 @@ void Investigation::explain() {
   const TestProgress::Phase phase(context_.progress, "explaining " + finding_.id);
   const std::string& property = reduction_.symptom().property;
   run_ = explained_run();
-  reports::Diagnosis& diagnosis = finding_.diagnosis;
+  Diagnosis& diagnosis = finding_.diagnosis;
   if (!run_.failure.empty()) {
     diagnosis = {.result = "the lock's code crashed", .cause = run_.failure};
     diagnosis.property = property;
     return;
   }
-  diagnosis = reports::diagnose(run_).value_or(
-      reports::Diagnosis{.result = property + " was violated",
+  diagnosis = diagnose(run_).value_or(
+      Diagnosis{.result = property + " was violated",
                          .cause = "The failure did not recur with the same seed, "
                                   "so the target is not deterministic."});
   if (const auto misconduct = misconduct_in(run_)) explain_misconduct(*misconduct, run_, diagnosis);

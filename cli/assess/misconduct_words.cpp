@@ -5,7 +5,7 @@
 namespace lockstep {
 
 void explain_misconduct(const assess::Misconduct& misconduct, const Outcome& run,
-                        reports::Diagnosis& diagnosis) {
+                        Diagnosis& diagnosis) {
   using Kind = assess::Misconduct::Kind;
   const Belief& hold = run.record.beliefs.at(misconduct.hold);
   const std::string& holder = run.record.processes.at(static_cast<std::size_t>(hold.process));

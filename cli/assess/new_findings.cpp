@@ -15,9 +15,9 @@
 #include "cli/input/checkout.hpp"
 #include "cli/output/staging.hpp"
 #include "cli/support/descriptor.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -64,7 +64,7 @@ NewFinding new_finding_of(const TestJob& job, const FinishedTest& finished, std:
                      .files = job.files};
   if (finding.race)
     notes.race = finding.race->accept.empty() ? finding.race->requests : finding.race->accept;
-  if (!reports::uses_real_programs(scenario)) notes.conditions = finished.conditions[index];
+  if (!uses_real_programs(scenario)) notes.conditions = finished.conditions[index];
   // The relative paths are the same for every name that its directory may get.
   std::error_code absent;
   const fs::path directory =

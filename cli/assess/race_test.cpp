@@ -125,7 +125,7 @@ reports::TestFinding RaceTest::finding_of(const directed::RaceFinding& race) con
       .id = std::string(not_serializable_risk),
       .kind = is_bug(race) ? FindingKind::bug : FindingKind::risk,
       .runs = 1,
-      .diagnosis = reports::diagnose(race.run).value_or(reports::Diagnosis()),
+      .diagnosis = diagnose(race.run).value_or(Diagnosis()),
       .seed = race.run.scenario.seed,
       .race = reports::RaceFacts{race.name, race.rank, race.group}};
   if (is_bug(race)) {

@@ -13,12 +13,12 @@
 #include "cli/build.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/program_settings.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -35,13 +35,13 @@ Scenario with_current_target(Scenario saved, const DrawOptions& options) {
     if (std::ranges::count(names, entry.name) > 0) saved.lock_settings.put(entry.name, entry.value);
   }
   const auto is_given = [&](const char* name) { return std::ranges::count(names, name) > 0; };
-  if (is_given("resource") || reports::uses_real_programs(base)) saved.resource = base.resource;
+  if (is_given("resource") || uses_real_programs(base)) saved.resource = base.resource;
   if (is_given("clients")) saved.clients = std::min(saved.clients, base.clients);
   return saved;
 }
 
 fs::path directory_of_programs(const Scenario& scenario) {
-  const std::string named = reports::uses_real_programs(scenario)
+  const std::string named = uses_real_programs(scenario)
                                 ? deployment::source_of(scenario.lock_settings).directory
                                 : "";
   return named.empty() ? "." : named;
@@ -63,13 +63,13 @@ Kinship kinship_by_target(const TestJob& job, const std::string& target) {
   std::error_code absent;
   const bool names_lock = target.find_first_of("./ ") == std::string::npos &&
                           !fs::exists(directory_of_programs(base) / target, absent);
-  if (names_lock || !reports::uses_real_programs(base)) return Kinship::other;
+  if (names_lock || !uses_real_programs(base)) return Kinship::other;
   return kinship_of(read_command(target, directory_of_programs(base)), command_in(base));
 }
 
 Kinship kinship_of_scenarios(const Scenario& saved, const Scenario& today) {
   if (saved.lock != today.lock) return Kinship::other;
-  if (!reports::uses_real_programs(today)) return Kinship::same;
+  if (!uses_real_programs(today)) return Kinship::same;
   if (text_of_setting(saved, "command").empty() != text_of_setting(today, "command").empty())
     return Kinship::other;
   const Kinship kinship = kinship_of(command_in(saved), command_in(today));
@@ -84,7 +84,7 @@ Kinship kinship_of_finding(const TestJob& job, const std::string& path, const Fi
   const Scenario& base = job.options.base;
   // A project may fix its bug by choosing another lock, to which the saved run does not apply.
   if (run && run->scenario.lock != base.lock &&
-      !(reports::uses_real_programs(run->scenario) && reports::uses_real_programs(base)))
+      !(uses_real_programs(run->scenario) && uses_real_programs(base)))
     return Kinship::other;
   const std::string project = project_of_finding(path);
   std::error_code absent;
@@ -115,7 +115,7 @@ bool is_unchanged(const TestJob& job, const FindingNotes& notes, const Scenario&
                   const Scenario& today) {
   if (notes.files.empty() || has_other_options(saved, today)) return false;
   const auto version = notes.versions.find("lockstep");
-  if (!reports::uses_real_programs(saved) && version != notes.versions.end() &&
+  if (!uses_real_programs(saved) && version != notes.versions.end() &&
       version->second == build_version())
     return false;
   const fs::path directory = directory_of_programs(saved);
@@ -142,7 +142,7 @@ Checked<void> add_loaded_finding(TestJob& job, const std::string& path, FindingN
     trial.scenario.seed = job.options.base.seed;
   if (const auto problems = problems_of(trial.scenario); !problems.empty())
     return outdated(problems.front().what);
-  if (!reports::uses_real_programs(trial.scenario)) {
+  if (!uses_real_programs(trial.scenario)) {
     // A model's bug may have been found with another resource, whose risks are not the user's.
     trial.reports_risks = !notes.is_bug;
   } else if (notes.id != "program-error") {
@@ -185,7 +185,7 @@ void add_finding_of_directory(TestJob& job, const std::string& path) {
 
 /// An earlier test of the same program may have started in another directory, and saved there.
 void add_findings_beside_program(TestJob& job) {
-  if (!reports::uses_real_programs(job.options.base) || job.request.findings) return;
+  if (!uses_real_programs(job.options.base) || job.request.findings) return;
   const ProgramCommand today = command_in(job.options.base);
   std::set<fs::path> directories;
   for (const fs::path& file : today.files) {
@@ -197,7 +197,7 @@ void add_findings_beside_program(TestJob& job) {
     if (fs::equivalent(directory, job.findings_directory, absent)) continue;
     for (const std::string& path : findings_in(fs::proximate(directory, absent))) {
       const Checked<SavedRun> run = load_run(path);
-      if (run && reports::uses_real_programs(run->scenario) &&
+      if (run && uses_real_programs(run->scenario) &&
           share_a_file(command_in(run->scenario), today))
         add_finding_of_directory(job, path);
     }
@@ -238,7 +238,7 @@ void choose_findings_directory(TestJob& job, const ProjectFile& project, bool is
     job.saves_findings = !fs::proximate(project.path).string().starts_with("../");
   } else {
     const Scenario& base = job.options.base;
-    const bool is_own = needs_plug_in(base) || reports::uses_real_programs(base);
+    const bool is_own = needs_plug_in(base) || uses_real_programs(base);
     const std::vector<std::string> words = workers::split_command(job.target);
     const bool is_here = std::ranges::none_of(words, [](const std::string& word) {
       return (word.starts_with('/') && !word.starts_with("/usr/") && !word.starts_with("/bin/")) ||

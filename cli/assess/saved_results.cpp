@@ -9,8 +9,8 @@
 #include "cli/assess/dependency_versions.hpp"
 #include "cli/assess/race_test.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/assess/ledger_gaps.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -44,7 +44,7 @@ reports::SavedFindingResult result_of_saved(const SavedRunOfTest& saved,
   return {saved.path, SavedStatus::passes,
           result.was_moved
               ? "passes when it is tried at each of today's statements" + since
-              : fmt::format("passes with {}{}", reports::counted(result.runs, "seed"), since)};
+              : fmt::format("passes with {}{}", counted(result.runs, "seed"), since)};
 }
 
 bool is_accepted_finding(const SavedRunOfTest& saved, const TestJob& job) {
@@ -155,7 +155,7 @@ void settle_saved_findings(const TestJob& job, reports::TestReport& report) {
   report.gaps.push_back(
       {GapKind::not_tested,
        fmt::format("{} of other targets (lockstep test {})",
-                   reports::counted(job.findings_of_other_targets.size(), "saved finding"),
+                   counted(job.findings_of_other_targets.size(), "saved finding"),
                    shell_word(job.findings_directory))});
 }
 

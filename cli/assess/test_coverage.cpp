@@ -8,12 +8,12 @@
 #include "cli/assess/dry_run.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "harness/assess/status/obligations.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -51,7 +51,7 @@ std::vector<std::string> replaced_servers(const Scenario& scenario) {
 }
 
 Gap with_hint(Gap gap, const TestJob& job, const assess::SearchScope& scope) {
-  if (reports::uses_real_programs(job.options.base) && !scope.was_interrupted &&
+  if (uses_real_programs(job.options.base) && !scope.was_interrupted &&
       job.selection.is_all) {
     if (!gap.remedy.ends_with('.') && !gap.remedy.ends_with('?')) gap.remedy += '.';
     gap.remedy += " To see what the programs do, add --dry-run.";

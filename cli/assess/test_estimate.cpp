@@ -7,11 +7,11 @@
 #include <thread>
 
 #include "cli/assess/race_test.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/profile.hpp"
 #include "harness/assess/status/comparison_gaps.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep {
 namespace {
@@ -24,8 +24,8 @@ std::string time_range(Duration each, std::uint64_t count, std::uint64_t parts, 
                                   : std::max(std::thread::hardware_concurrency(), 1U);
   const Duration least = each * static_cast<std::int64_t>(count) /
                          static_cast<std::int64_t>(std::clamp<std::uint64_t>(parts, 1, cores));
-  return fmt::format("{} to {}", reports::format_wait(start + least),
-                     reports::format_wait(2 * start + 4 * least));
+  return fmt::format("{} to {}", format_wait(start + least),
+                     format_wait(2 * start + 4 * least));
 }
 
 std::string estimate_of_faults(const TestJob& job, assess::Plan& plan, Duration one_run) {
@@ -43,7 +43,7 @@ std::string estimate_of_faults(const TestJob& job, assess::Plan& plan, Duration 
   for (const assess::Trial& trial : trials)
     faults += std::max<std::size_t>(trial.attempts.size(), 1);
   return fmt::format("at least {} in {}, which take {} here. A bug usually shows sooner",
-                     reports::counted(faults, "fault"), reports::counted(trials.size(), "run"),
+                     counted(faults, "fault"), counted(trials.size(), "run"),
                      time_range(one_run, trials.size(), trials.size(), job));
 }
 
@@ -58,8 +58,8 @@ std::string estimate_of_races(const TestJob& job, const directed::RaceOptions& o
   const Duration each =
       recording * units_per_experiment / std::max<std::uint64_t>(size.recorded_units, 1);
   return fmt::format("about {} on {} of requests, which take {} here{}",
-                     reports::counted(size.experiments, "experiment"),
-                     reports::counted(size.races, "overlap"),
+                     counted(size.experiments, "experiment"),
+                     counted(size.races, "overlap"),
                      time_range(each, size.experiments, size.batches, job, 2 * one_run + recording),
                      options.compares_data ? ", and are compared with their serial orders" : "");
 }

@@ -11,7 +11,7 @@
 #include "cli/input/finding_files.hpp"
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
-#include "core/ledger.hpp"
+#include "findings/ledger.hpp"
 #include "harness/assess/plan/narrowed_plan.hpp"
 #include "harness/campaign/shard.hpp"
 #include "harness/contained.hpp"

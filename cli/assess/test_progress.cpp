@@ -9,9 +9,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "harness/run_count.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep {
 namespace {
@@ -86,7 +86,7 @@ void TestProgress::keep_showing(const std::stop_token& stop) {
 void TestProgress::announce(const std::string& message) {
   if (terminal_.quiet) return;
   const std::lock_guard lock(mutex_);
-  terminal_.err << (terminal_.err_is_terminal ? "\r\x1b[K" : "") << reports::printable(message)
+  terminal_.err << (terminal_.err_is_terminal ? "\r\x1b[K" : "") << printable(message)
                 << "\n"
                 << std::flush;
 }
@@ -127,9 +127,9 @@ std::pair<Duration, Duration> TestProgress::note_race(FindingKind kind,
 
 std::string TestProgress::time_left_text(Duration needed) const {
   const Duration left = std::max<Duration>(limit_ - (Clock::now() - begin_), 0s);
-  if (needed <= left) return fmt::format("about {} left", reports::format_wait(needed));
-  return fmt::format("at most {} left of about {} needed", reports::format_wait(left),
-                     reports::format_wait(needed));
+  if (needed <= left) return fmt::format("about {} left", format_wait(needed));
+  return fmt::format("at most {} left of about {} needed", format_wait(left),
+                     format_wait(needed));
 }
 
 Duration TestProgress::time_needed() const {
@@ -144,15 +144,15 @@ std::string TestProgress::line() const {
   const auto count = [this](FindingKind kind) {
     const auto found =
         std::ranges::count_if(found_, [kind](const auto& one) { return one.first.first == kind; });
-    return reports::counted(static_cast<std::uint64_t>(found), name_of(kind));
+    return counted(static_cast<std::uint64_t>(found), name_of(kind));
   };
   // A plugin runs in child processes, so only the search knows those runs.
   const std::uint64_t runs = std::max(finished_runs() - runs_before_, search_.runs);
-  std::string text = fmt::format("{}, {}, {}", reports::counted(runs, "run"),
+  std::string text = fmt::format("{}, {}, {}", counted(runs, "run"),
                                  count(FindingKind::bug), count(FindingKind::risk));
   if (races_.planned > 0) {
-    text += fmt::format(", {} of about {} experiments", reports::grouped(races_.done),
-                        reports::grouped(races_.planned));
+    text += fmt::format(", {} of about {} experiments", grouped(races_.done),
+                        grouped(races_.planned));
     if (races_.done == 0) return text;
     const Duration each = (Clock::now() - races_began_) / races_.done;
     return text + ", " +

@@ -193,7 +193,7 @@ class TestRun {
   void announce_bug(Outcome run, const std::string& property) {
     if (is_quiet_ || has_announced_.exchange(true)) return;
     run.kept_for = {property};
-    const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(run);
+    const std::optional<Diagnosis> diagnosis = diagnose(run);
     progress_.announce("BUG found: " +
                        (diagnosis ? diagnosis->result : property + " was violated"));
   }

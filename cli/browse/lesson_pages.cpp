@@ -4,44 +4,42 @@
 
 #include <algorithm>
 
+#include "findings/diagnosis/property_words.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "findings/diagnosis/story.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/property_words.hpp"
-#include "reports/diagnosis/severity.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/picture/causal_order.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
-using reports::violated_by;
-using reports::wrapped;
 
 /// "critical sections overlap and an update is lost". One bug can violate six properties, so this
 /// prefers those that the scenario is about, and the worst damage.
 std::string failures_text(const LessonRuns& shown, std::vector<std::string> properties) {
-  const auto is_secondary = [&, worst = reports::worst_harm(properties)](const std::string& name) {
+  const auto is_secondary = [&, worst = worst_harm(properties)](const std::string& name) {
     return name != worst && std::ranges::count(shown.before.kept_for, name) == 0;
   };
   if (!std::ranges::all_of(properties, is_secondary)) std::erase_if(properties, is_secondary);
   for (std::string& property : properties) {
-    property = reports::violation_text(property, reports::Tense::present);
+    property = violation_text(property, Tense::present);
   }
-  return reports::listed(properties);
+  return listed(properties);
 }
 
 /// "5,048 messages for 56 acquisitions (90.1 per acquisition)".
 std::string cost(const Outcome& outcome) {
   const Stats& stats = outcome.stats;
   const std::uint64_t holds = std::max<std::uint64_t>(outcome.record.beliefs.size(), 1);
-  return fmt::format("{} messages for {} ({}.{} per acquisition)", reports::grouped(stats.messages),
-                     reports::counted(holds, "acquisition"), stats.messages / holds,
+  return fmt::format("{} messages for {} ({}.{} per acquisition)", grouped(stats.messages),
+                     counted(holds, "acquisition"), stats.messages / holds,
                      stats.messages * 10 / holds % 10);
 }
 
-std::optional<reports::Story> lesson_story(const Outcome& outcome) {
-  std::optional<reports::Story> story = reports::first_violation(outcome);
+std::optional<Story> lesson_story(const Outcome& outcome) {
+  std::optional<Story> story = first_violation(outcome);
   if (story) reports::sort_causally(outcome, story->steps);
   return story;
 }
@@ -49,7 +47,7 @@ std::optional<reports::Story> lesson_story(const Outcome& outcome) {
 void add_steps(JsonWriter& json, const Outcome& outcome) {
   json.key("steps").array();
   const auto story = lesson_story(outcome);
-  for (const reports::StoryStep& step : story ? story->steps : std::vector<reports::StoryStep>()) {
+  for (const StoryStep& step : story ? story->steps : std::vector<StoryStep>()) {
     json.object().field("at", to_text(step.at)).field("who", step.who);
     json.field("text", step.text).field("mark", step.mark).end();
   }
@@ -60,7 +58,7 @@ std::string steps_markdown(const Outcome& outcome) {
   const auto story = lesson_story(outcome);
   if (!story) return "";
   std::string page = "| Time (s) | Node | Event |\n|---:|---|---|\n";
-  for (const reports::StoryStep& step : story->steps) {
+  for (const StoryStep& step : story->steps) {
     const std::string mark = step.mark.empty() ? "" : " (**" + step.mark + "**)";
     page += fmt::format("| {} | {} | {}{} |\n", to_text(step.at), step.who, step.text, mark);
   }
@@ -82,7 +80,7 @@ std::string result_after(const LessonRuns& shown) {
   }
   const std::vector<std::string> remaining = violated_by(*shown.after);
   if (remaining.empty()) return "With the fix, the same run has no violations.";
-  if (reports::severity_of(remaining) == reports::Severity::warning) {
+  if (severity_of(remaining) == Severity::warning) {
     return fmt::format("With the fix, the same run loses no data, even though {}.",
                        failures_text(shown, remaining));
   }
@@ -99,7 +97,7 @@ std::string lesson_text(const LessonRuns& shown, const std::string& folder, std:
   constexpr std::size_t indent = 10;
   const Lesson& lesson = shown.lesson;
   const auto field = [&](std::string_view label, const std::string& text) {
-    return reports::padded(label, indent) + wrapped(text, indent, width) + "\n\n";
+    return padded(label, indent) + wrapped(text, indent, width) + "\n\n";
   };
   std::string text = fmt::format("Lesson {}. {}\n\n{}\n\n", lesson.number, lesson.title,
                                  wrapped(lesson.text, 0, width));
@@ -111,7 +109,7 @@ std::string lesson_text(const LessonRuns& shown, const std::string& folder, std:
   text += field("Exercise", lesson.task);
   text += reports::labelled_command("Try", lesson.command, indent);
   if (with_answer && !lesson.solution.empty()) text += "\n" + field("Solution", lesson.solution);
-  return text + reports::padded("Timeline", indent) + folder + "/index.html\n";
+  return text + padded("Timeline", indent) + folder + "/index.html\n";
 }
 
 std::string lesson_json(const LessonRuns& shown, const std::string& folder) {

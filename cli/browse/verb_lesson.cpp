@@ -10,8 +10,8 @@
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/timeline.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -134,7 +134,7 @@ Checked<ExitCode> write_site(const LessonRequest& request, VerbContext context) 
   } else {
     context.terminal.out << fmt::format(
         "Saved {} to {}\nOpen its index.html, or copy the directory to a web server.\n",
-        reports::counted(all_lessons().size(), "lesson"), reports::printable(folder));
+        counted(all_lessons().size(), "lesson"), printable(folder));
   }
   return ExitCode::met;
 }
@@ -163,7 +163,7 @@ Checked<ExitCode> lesson(const LessonRequest& request, VerbContext context) {
   if (const auto kept = write_output(folder, files_of(*shown), context.terminal); !kept)
     return complain(kept.error());
   context.terminal.out << (context.json ? lesson_json(*shown, folder)
-                                        : lesson_text(*shown, reports::printable(folder),
+                                        : lesson_text(*shown, printable(folder),
                                                       context.terminal.width, request.answer));
   return ExitCode::met;
 }

@@ -7,7 +7,7 @@
 #include "cli/output/file.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 
@@ -36,7 +36,7 @@ Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext 
     json.field("status", "ok").end();
     terminal.out << json.text() << "\n";
   } else {
-    terminal.out << (request.file.empty() ? url : reports::printable(request.file)) << "\n";
+    terminal.out << (request.file.empty() ? url : printable(request.file)) << "\n";
   }
   const bool show = request.file.empty() && request.browser;
   if (show && !open_browser(url) && !terminal.quiet) {

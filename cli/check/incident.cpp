@@ -9,7 +9,7 @@
 #include "core/sorting.hpp"
 #include "formats/logs/lock_event.hpp"
 #include "formats/time/timestamp.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -56,7 +56,7 @@ class TimeFormatter {
 
   /// "0.7 s", "12 ms"
   static std::string length(Duration length) {
-    if (length < 100ms) return reports::brief(length);
+    if (length < 100ms) return brief(length);
     const auto ms = std::chrono::round<std::chrono::milliseconds>(length);
     return fmt::format("{} s", static_cast<double>(ms.count()) / 1000);
   }
@@ -73,7 +73,7 @@ class TimeFormatter {
 };
 
 std::string lock_label(const std::string& key) {
-  return key.empty() ? "the lock" : reports::printable(key);
+  return key.empty() ? "the lock" : printable(key);
 }
 
 bool is_inferred_release(const Operation& release) {
@@ -96,7 +96,7 @@ std::string source_line(const SourceFile& source, const Place& at) {
 
 class IncidentPrinter {
  public:
-  IncidentPrinter(const Incident& incident, std::ostream& out)
+  IncidentPrinter(const LoggedIncident& incident, std::ostream& out)
       : incident_(incident), times_(incident.checked), out_(out) {}
 
   void print() {
@@ -121,7 +121,7 @@ class IncidentPrinter {
     print_evidence(overlaps.front());
     if (overlaps.size() == 1) return;
     out_ << fmt::format("  this is the longest of {} overlaps\n",
-                        reports::grouped(overlaps.size() + incident_.holdings.unlisted));
+                        grouped(overlaps.size() + incident_.holdings.unlisted));
     for (std::size_t i = 1; i < std::min(overlaps.size(), max_other_overlaps + 1); ++i) {
       out_ << "  " << describe_overlap(overlaps[i]) << "\n";
     }
@@ -129,7 +129,7 @@ class IncidentPrinter {
 
  private:
   std::string owner(std::size_t operation) const {
-    return reports::printable(owner_of(incident_.operations[operation]));
+    return printable(owner_of(incident_.operations[operation]));
   }
 
   std::string describe_overlap(const Overlap& one) const {
@@ -178,20 +178,20 @@ class IncidentPrinter {
     const SourceFile& source = incident_.checked.recorded.sources[at.file];
     const std::string who = op.owner.empty() ? fmt::format("process {}", op.process) : op.owner;
     const std::string when = times_.are_known() ? times_(op.time) + "  " : std::string();
-    out_ << fmt::format("  {}{} {}, {}:{}\n", when, reports::printable(who), what,
-                        reports::printable(source.path), to_text(at));
+    out_ << fmt::format("  {}{} {}, {}:{}\n", when, printable(who), what,
+                        printable(source.path), to_text(at));
     if (at.line == 0) return;
     const std::string text = source_line(source, at);
     if (text.size() < 3) return;  // only the opening brace of an object
     const bool cut = text.size() > max_quoted_width;
-    out_ << fmt::format("      {}{}\n", reports::printable(text.substr(0, max_quoted_width)),
+    out_ << fmt::format("      {}{}\n", printable(text.substr(0, max_quoted_width)),
                         cut ? "..." : "");
   }
 
   /// Prints why the files cannot answer the question.
   void print_ambiguities(const std::vector<std::string>& reasons) {
     out_ << "cannot determine whether two clients held a lock at once\n";
-    for (const std::string& reason : reasons) out_ << "  " << reports::printable(reason) << "\n";
+    for (const std::string& reason : reasons) out_ << "  " << printable(reason) << "\n";
   }
 
   void print_no_overlap() {
@@ -217,19 +217,19 @@ class IncidentPrinter {
     }
     out_ << fmt::format(
         "no two clients held a lock at once: {} of {}\n",
-        reports::counted(all.holds + incident_.checked.discarded.holds, "acquisition"),
-        reports::counted(all.locks + incident_.checked.discarded.locks, "lock"));
+        counted(all.holds + incident_.checked.discarded.holds, "acquisition"),
+        counted(all.locks + incident_.checked.discarded.locks, "lock"));
     if (closest && times_.are_known()) out_ << fmt::format("  closest handover: {}\n", near);
   }
 
-  const Incident& incident_;
+  const LoggedIncident& incident_;
   TimeFormatter times_;
   std::ostream& out_;
 };
 
 }  // namespace
 
-std::vector<std::string> Incident::ambiguities() const {
+std::vector<std::string> LoggedIncident::ambiguities() const {
   const HistoryFile& file = checked.file();
   const bool shared = checked.model.name.ends_with("semaphore");
   const auto file_of = [&](std::size_t operation) {
@@ -255,7 +255,7 @@ std::vector<std::string> Incident::ambiguities() const {
   return why;
 }
 
-bool Incident::decided() const {
+bool LoggedIncident::decided() const {
   if (holdings.overlaps.empty() && !checked.file().ambiguities.empty()) return false;
   if (!ambiguities().empty()) return false;
   return !skew || decided_within(holdings, operations, *skew, checked.same_clock());
@@ -271,11 +271,11 @@ bool is_incident(const CheckCase& checked) {
                         (checked.request.model.empty() && TimeFormatter::has_timestamps(checked)));
 }
 
-void print_incident(const Incident& incident, std::ostream& out) {
+void print_incident(const LoggedIncident& incident, std::ostream& out) {
   IncidentPrinter(incident, out).print();
 }
 
-void write_overlaps(JsonWriter& json, const Incident& incident) {
+void write_overlaps(JsonWriter& json, const LoggedIncident& incident) {
   json.key("overlaps").array();
   for (const Overlap& one : incident.holdings.overlaps) {
     const auto place = [&](const Op& op) {

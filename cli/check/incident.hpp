@@ -9,7 +9,7 @@
 
 namespace lockstep {
 
-struct Incident {
+struct LoggedIncident {
   const CheckCase& checked;
   const Operations& operations;
   Holdings holdings;
@@ -25,9 +25,9 @@ struct Incident {
 /// Whether the history has only lock operations, and times that an incident report can quote.
 bool is_incident(const CheckCase& checked);
 
-void print_incident(const Incident& incident, std::ostream& out);
+void print_incident(const LoggedIncident& incident, std::ostream& out);
 
 /// Writes the "overlaps" array: the owners, times and source lines of each overlap.
-void write_overlaps(JsonWriter& json, const Incident& incident);
+void write_overlaps(JsonWriter& json, const LoggedIncident& incident);
 
 }  // namespace lockstep

@@ -6,7 +6,7 @@
 
 #include "cli/check/log_options.hpp"
 #include "cli/support/spread.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -60,7 +60,7 @@ Checked<const Model*> default_model_for(HistoryFile& file) {
       std::any_of(other, file.history.end(), [](const Op& op) { return op.f == "cas"; });
   return wrong_usage(
       fmt::format("cannot choose a model for a history with operations such as {}",
-                  reports::printable(other->f)),
+                  printable(other->f)),
       {},
       fmt::format("add --model {}register, or run 'lockstep list models' to see the others",
                   compares ? "cas-" : ""));
@@ -98,7 +98,7 @@ void note_missing_tokens(HistoryFile& file) {
   if (missing == 0) return;
   add_note(file,
            fmt::format("{} returned no token or token 0, so only the other tokens are compared",
-                       reports::counted(static_cast<std::uint64_t>(missing), "acquire")));
+                       counted(static_cast<std::uint64_t>(missing), "acquire")));
 }
 
 /// Whether the request only asks if two clients held a lock at once.
@@ -132,7 +132,7 @@ std::string CheckCase::formats() const {
       formats.push_back(source.format);
     }
   }
-  return reports::listed(formats);
+  return listed(formats);
 }
 
 tl::unexpected<Complaint> CheckCase::error_at(const HistoryError& error,

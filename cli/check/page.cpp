@@ -12,8 +12,8 @@
 #include "checker/property.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/time/timestamp.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/recording_page.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -30,7 +30,7 @@ struct DrawnHold {
 
 /// Returns all holds or, if there are too many, those nearest to the longest overlap. Sets `all` to
 /// the total number of holds.
-std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all) {
+std::vector<DrawnHold> holds_to_draw(const LoggedIncident& incident, std::size_t& all) {
   std::vector<DrawnHold> holds;
   for (const auto& [key, indices] : partitions_of(incident.operations)) {
     std::vector<std::size_t> of_lock = indices;
@@ -82,12 +82,12 @@ Record record_of(const std::vector<DrawnHold>& holds, WorldTime begins) {
   const auto relative = [&](WorldTime at) { return std::max(WorldTime{}, WorldTime(at - begins)); };
   for (const DrawnHold& hold : holds) {
     const std::string owner = by_process ? fmt::format("process {}", hold.acquire->process())
-                                         : reports::printable(owner_of(*hold.acquire));
+                                         : printable(owner_of(*hold.acquire));
     const auto next = static_cast<std::int64_t>(process_numbers.size());
     const auto [entry, is_new] = process_numbers.try_emplace(owner, next);
     if (is_new) record.processes.push_back(owner);
     Belief belief{.process = entry->second,
-                  .lock = hold.key.empty() ? "the lock" : reports::printable(hold.key),
+                  .lock = hold.key.empty() ? "the lock" : printable(hold.key),
                   .owner = owner,
                   .token = hold.acquire->token(),
                   .section = record.beliefs.size() + 1,
@@ -123,7 +123,7 @@ Verdict verdict_of(const Outcome& outcome, const Judgement& judgement) {
 
 }  // namespace
 
-std::vector<OutputFile> check_page_files(const Incident& incident, const Judgement& judgement,
+std::vector<OutputFile> check_page_files(const LoggedIncident& incident, const Judgement& judgement,
                                          const std::string& summary, const std::string& command) {
   const HistoryFile& file = incident.checked.file();
   std::size_t all = 0;
@@ -140,8 +140,8 @@ std::vector<OutputFile> check_page_files(const Incident& incident, const Judgeme
     view.begins = format_timestamp(nanos(begins), *file.utc_offset_minutes);
   if (all > holds.size()) {
     view.notes.push_back(fmt::format("the timeline shows the {} most relevant of {}",
-                                     reports::grouped(holds.size()),
-                                     reports::counted(all, "acquisition")));
+                                     grouped(holds.size()),
+                                     counted(all, "acquisition")));
   }
   view.outcome.record = record_of(holds, begins);
   view.outcome.scenario.lock = "recording";

@@ -13,7 +13,7 @@ namespace lockstep {
 /// Returns timeline.html and history.jsonl. That history is normalized, so `lockstep check` needs
 /// no options for the directory. `summary` is the text output, and `command` is what the user
 /// typed.
-std::vector<OutputFile> check_page_files(const Incident& incident, const Judgement& judgement,
+std::vector<OutputFile> check_page_files(const LoggedIncident& incident, const Judgement& judgement,
                                          const std::string& summary, const std::string& command);
 
 }  // namespace lockstep

@@ -14,7 +14,7 @@ bool has_second_resolution(const CheckCase& checked) {
 
 /// Whether another host acquired the lock at the same timestamp at which it was released. A
 /// handover counts only if there are several writers, because one writer's lines are in order.
-bool has_same_instant_handover(const Incident& incident) {
+bool has_same_instant_handover(const LoggedIncident& incident) {
   const Holdings& all = incident.holdings;
   if (!all.overlaps.empty()) {
     return std::ranges::all_of(all.overlaps, [](const Overlap& one) {
@@ -27,7 +27,7 @@ bool has_same_instant_handover(const Incident& incident) {
 
 }  // namespace
 
-Status decide_status(Incident& incident, Status found) {
+Status decide_status(LoggedIncident& incident, Status found) {
   std::optional<Duration>& skew = incident.skew;
   if (const auto& clocks = incident.checked.recorded.clocks; clocks && (skew || clocks->differ)) {
     skew = std::min(skew.value_or(clocks->most), clocks->most);

@@ -8,6 +8,6 @@ namespace lockstep {
 
 /// Returns `found`, which is the model's result, unless it depends on the hosts' clocks, on the
 /// order within one second, or on something that the files leave open. Sets the incident's skew.
-Status decide_status(Incident& incident, Status found);
+Status decide_status(LoggedIncident& incident, Status found);
 
 }  // namespace lockstep

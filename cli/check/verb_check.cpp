@@ -20,7 +20,7 @@
 #include "formats/history/edn.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -72,7 +72,7 @@ std::string format_operation(const CheckCase& checked, const Operation& operatio
       "    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}", to_text(last_event.time),
       operation.process(), operation.f(), name_of(operation.outcome()), where(checked, call),
       returned ? "returned" : "never returned; last seen", where(checked, place));
-  return reports::printable(line) + "\n";
+  return printable(line) + "\n";
 }
 
 std::string_view status_text(Status status) {
@@ -87,14 +87,14 @@ std::string_view status_text(Status status) {
 void print_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
                    VerbContext context) {
   std::ostream& out = context.terminal.out;
-  if (!finding.key.empty()) out << fmt::format("  key {}\n", reports::printable(finding.key));
-  out << fmt::format("  {}\n", reports::printable(finding.explanation));
+  if (!finding.key.empty()) out << fmt::format("  key {}\n", printable(finding.key));
+  out << fmt::format("  {}\n", printable(finding.explanation));
   for (const std::size_t i : finding.conflict) out << format_operation(checked, operations[i]);
   // The cycle is a formal proof of what the explanation has already said.
   if (context.verbose && !finding.cycle.empty()) {
     out << "  no order satisfies all of these constraints:\n";
     for (const OrderStep& step : finding.cycle) {
-      out << fmt::format("    {}\n", reports::printable(describe(step, operations)));
+      out << fmt::format("    {}\n", printable(describe(step, operations)));
     }
   }
   if (finding.core.empty() || finding.core == finding.conflict) return;
@@ -109,7 +109,7 @@ void print_witness(const CheckCase& checked, const Operations& operations, const
                    VerbContext context) {
   std::ostream& out = context.terminal.out;
   out << fmt::format("  {}{}in this order:\n",
-                     finding.key.empty() ? "" : "key " + reports::printable(finding.key),
+                     finding.key.empty() ? "" : "key " + printable(finding.key),
                      finding.key.empty() ? "" : ", ");
   for (const std::size_t i : finding.order) out << format_operation(checked, operations[i]);
 }
@@ -122,7 +122,7 @@ struct Totals {
   std::size_t locks;
 };
 
-Totals totals_of(const Incident& incident, const Judgement& judgement) {
+Totals totals_of(const LoggedIncident& incident, const Judgement& judgement) {
   const CheckCase& checked = incident.checked;
   if (const auto& all = checked.running) {
     return {all->events, all->operations, all->processes, all->locks};
@@ -139,7 +139,7 @@ constexpr std::string_view none_succeeded =
     "no operation is known to have succeeded, so nothing was checked";
 
 /// Operations that failed, or may never have happened, are linearizable whatever the lock did.
-bool nothing_succeeded(const Incident& incident) {
+bool nothing_succeeded(const LoggedIncident& incident) {
   const CheckCase& checked = incident.checked;
   if (checked.running) return checked.running->locks == 0;
   return checked.discarded.operations == 0 &&
@@ -148,7 +148,7 @@ bool nothing_succeeded(const Incident& incident) {
 }
 
 /// A history in which nothing succeeded cannot pass.
-Status status_of_check(Incident& incident, Status found) {
+Status status_of_check(LoggedIncident& incident, Status found) {
   const Status status = decide_status(incident, found);
   return status == Status::holds && nothing_succeeded(incident) ? Status::unknown : status;
 }
@@ -159,7 +159,7 @@ std::string advice_of(const CheckCase& checked, const Judgement& judgement, Verb
   return context.command("check") + arguments_with(checked.request, checked.file().advice);
 }
 
-void print_result(const Incident& incident, const Judgement& judgement, VerbContext context) {
+void print_result(const LoggedIncident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   // An ambiguity explains why there is no answer, even if the history has no hold.
@@ -167,16 +167,16 @@ void print_result(const Incident& incident, const Judgement& judgement, VerbCont
   if (answered) print_incident(incident, context.terminal.out);
   std::ostream& out = context.terminal.out;
   out << context.terminal.paint(status_text(judgement.status), judgement.status)
-      << fmt::format("  as {}: {}\n", checked.model.name, reports::printable(checked.names()));
-  using reports::counted;
+      << fmt::format("  as {}: {}\n", checked.model.name, printable(checked.names()));
+  using counted;
   const Totals all = totals_of(incident, judgement);
   out << fmt::format(
       "  {} in {}: {} by {} on {}\n", counted(all.events, "event"), checked.formats(),
       counted(all.operations, "operation"),
-      all.processes == 1 ? "1 process" : reports::grouped(all.processes) + " processes",
+      all.processes == 1 ? "1 process" : grouped(all.processes) + " processes",
       counted(all.locks, "key"));
   for (const std::string& note : checked.file().notes) {
-    out << fmt::format("  {}\n", reports::printable(note));
+    out << fmt::format("  {}\n", printable(note));
   }
   if (const std::string advice = advice_of(checked, judgement, context); !advice.empty()) {
     out << fmt::format("If these patterns describe the lines correctly, run:\n  {}\n", advice);
@@ -184,7 +184,7 @@ void print_result(const Incident& incident, const Judgement& judgement, VerbCont
     out << fmt::format("  {}\n", none_succeeded);
   }
   if (const std::string hint = initial_state_hint(checked, judgement); !hint.empty()) {
-    out << fmt::format("  {}\n", reports::printable(hint));
+    out << fmt::format("  {}\n", printable(hint));
   }
   if (answered && !incident.holdings.overlaps.empty()) return;
   for (const Finding& finding : judgement.findings) {
@@ -222,7 +222,7 @@ void write_step(JsonWriter& json, const CheckCase& checked, const Operations& op
   json.end();
 }
 
-void print_result_json(const Incident& incident, const Judgement& judgement, VerbContext context) {
+void print_result_json(const LoggedIncident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   JsonWriter json;
@@ -292,7 +292,7 @@ Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
 }
 
 /// Writes the output directory of -o.
-Checked<void> write_check_output(const Incident& incident, const Judgement& judgement,
+Checked<void> write_check_output(const LoggedIncident& incident, const Judgement& judgement,
                                  const std::vector<OutputFile>& exported, VerbContext context) {
   if (incident.holdings.holds == 0) {
     return wrong_usage("cannot draw a timeline, because no client held a lock",
@@ -309,7 +309,7 @@ Checked<void> write_check_output(const Incident& incident, const Judgement& judg
   files.insert(files.end(), exported.begin(), exported.end());
   Checked<void> written = write_output(folder, files, context.terminal);
   if (written && !context.terminal.quiet)
-    context.terminal.err << "saved to " << reports::printable(folder) << "\n";
+    context.terminal.err << "saved to " << printable(folder) << "\n";
   return written;
 }
 
@@ -330,7 +330,7 @@ Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
                                      : write_history_edn(checked.file().history);
   });
   if (!exported) return complain(exported.error());
-  Incident incident{checked, *operations, {}, skew};
+  LoggedIncident incident{checked, *operations, {}, skew};
   if (skew || checked.recorded.clocks || !checked.request.output.empty() || is_incident(checked)) {
     incident.holdings = holdings_of(*operations, checked.same_clock());
   }
@@ -347,7 +347,7 @@ Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
 ExitCode print_streamed_result(const CheckCase& checked, VerbContext context) {
   const Operations operations = operations_of(checked.file().history).value_or(Operations{});
   const Holdings& holdings = checked.running->holdings;
-  Incident incident{checked, operations, {}};
+  LoggedIncident incident{checked, operations, {}};
   if (is_incident(checked)) incident.holdings = holdings;
   const Status found = holdings.overlaps.empty() ? Status::holds : Status::violated;
   const Judgement judgement{.status = status_of_check(incident, found), .findings = {}};

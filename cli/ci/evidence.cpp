@@ -6,7 +6,7 @@
 
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 
@@ -31,18 +31,18 @@ std::string left_open(const Outcome& outcome, const CiCheck& check) {
 }
 
 std::string left_open(const SweepResult& result, const CiCheck& check) {
-  const std::string runs = reports::counted(result.runs, "run");
+  const std::string runs = counted(result.runs, "run");
   if (result.first_given_up_seed) {
-    return fmt::format("{} of {} gave up, first at seed {}: {}", reports::grouped(result.given_up),
+    return fmt::format("{} of {} gave up, first at seed {}: {}", grouped(result.given_up),
                        runs, *result.first_given_up_seed,
-                       reports::printable(result.first_given_up));
+                       printable(result.first_given_up));
   }
   for (const auto& [name, count] : result.properties) {
     const std::uint64_t open = check.properties.empty()     ? count.open
                                : counts(check, name, false) ? count.unknown - count.not_tested
                                                             : 0;
     if (open > 0)
-      return fmt::format("{} is unknown in {} of {}", name, reports::grouped(open), runs);
+      return fmt::format("{} is unknown in {} of {}", name, grouped(open), runs);
   }
   for (const std::string& name : check.properties) {
     const auto at =
@@ -56,7 +56,7 @@ std::string left_open(const SweepResult& result, const CiCheck& check) {
 }
 
 std::string nothing_said_by(const SweepResult& result, const CiCheck& check) {
-  const std::string runs = reports::counted(result.runs, "run");
+  const std::string runs = counted(result.runs, "run");
   if (result.interrupted) return "interrupted after " + runs;
   if (result.runs == 0) return "no run finished within the time budget";
   if (result.holds == 0 && result.given_up > 0) return left_open(result, check);

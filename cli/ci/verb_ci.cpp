@@ -18,14 +18,14 @@
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "findings/diagnosis/warnings.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/campaign/rows.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "reports/diagnosis/severity.hpp"
-#include "reports/diagnosis/warnings.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -70,8 +70,8 @@ std::string told(const std::vector<Found>& found, std::uint64_t runs) {
   for (const Found& one : found) {
     text += text.empty()
                 ? fmt::format("{} is violated in {} of {}, first at seed {}", one.property,
-                              reports::grouped(one.runs), reports::counted(runs, "run"), one.seed)
-                : fmt::format("; {} in {}", one.property, reports::grouped(one.runs));
+                              grouped(one.runs), counted(runs, "run"), one.seed)
+                : fmt::format("; {} in {}", one.property, grouped(one.runs));
   }
   return text;
 }
@@ -87,10 +87,10 @@ std::string told_as_expected(const std::vector<Found>& found) {
 /// "1 of 2,000 runs, the budget ended".
 std::string runs_told(const SweepResult& result, const CiCheck& check) {
   if (!check.runs || result.runs >= *check.runs || result.interrupted) {
-    return reports::counted(result.runs, "run");
+    return counted(result.runs, "run");
   }
-  return fmt::format("{} of {} (the time budget ended)", reports::grouped(result.runs),
-                     reports::counted(*check.runs, "run"));
+  return fmt::format("{} of {} (the time budget ended)", grouped(result.runs),
+                     counted(*check.runs, "run"));
 }
 
 std::vector<Found> found_in(const SweepResult& result, const CiCheck& check) {
@@ -110,7 +110,7 @@ std::string harm_in(const SweepResult& result) {
   for (const auto& [name, count] : result.properties) {
     if (count.violated == 0 || count.broken > 0) continue;
     text += fmt::format("{} {} in {}", text.empty() ? "also violated:" : ",", name,
-                        reports::counted(count.violated, "run"));
+                        counted(count.violated, "run"));
   }
   return text;
 }
@@ -128,12 +128,12 @@ Extent extent_of(const SweepResult& result, const CiCheck& check) {
   if (!check.violation_expected) extent.not_tested = never_tested(result);
   if (result.first_program_error_seed) {
     extent.warnings.push_back(fmt::format("a program failed and was restarted in {}; seed {}: {}",
-                                          reports::counted(result.program_errors, "run"),
+                                          counted(result.program_errors, "run"),
                                           *result.first_program_error_seed,
                                           result.first_program_error));
   }
   if (result.runs > 0 && result.uncontended_runs == result.runs) {
-    extent.warnings.emplace_back(reports::uncontended_warning);
+    extent.warnings.emplace_back(uncontended_warning);
   }
   return extent;
 }
@@ -154,7 +154,7 @@ class CiSession {
     for (const std::string& path : corpus_.idle(file_)) {
       terminal_.err << fmt::format(
           "warning: {} is not replayed, because it belongs to no check that expects \"safe\"\n",
-          reports::printable(path));
+          printable(path));
     }
     for (const CiCheck& check : file_.checks) {
       if (enough()) break;
@@ -191,7 +191,7 @@ class CiSession {
         static_cast<int>(code_),
         answer() == reports::Answer::warn
             ? "data lost, which fails `lockstep test`"
-            : fmt::format("{} of {} passed", passed, reports::counted(cases_.size(), "check")));
+            : fmt::format("{} of {} passed", passed, counted(cases_.size(), "check")));
   }
 
   const std::vector<reports::CheckCase>& cases() const { return cases_; }
@@ -259,7 +259,7 @@ class CiSession {
       one.undecided = !one.remark.empty();
       if (one.undecided) code_ = worse(code_, ExitCode::undecided);
     }
-    tell(std::move(one), {1, 1, {}, reports::program_warnings(outcome)}, "as saved");
+    tell(std::move(one), {1, 1, {}, program_warnings(outcome)}, "as saved");
   }
 
   void replay_corpus(const CiCheck& check) {
@@ -361,7 +361,7 @@ class CiSession {
       one.remark = harm_in(result);
       if (!one.remark.empty()) more += "; " + one.remark;
       for (const auto& [name, count] : result.properties)
-        has_lost_data_ |= count.violated > 0 && !reports::worst_harm({name}).empty();
+        has_lost_data_ |= count.violated > 0 && !worst_harm({name}).empty();
     }
     tell(std::move(one), extent_of(result, check), more);
     if (result.interrupted) code_ = ExitCode::interrupted;
@@ -401,7 +401,7 @@ class CiSession {
     if (saved.empty()) return "this failure is already in the corpus";
     if (saved.size() == 1) return explain_ + shell_word(saved.front());
     return fmt::format("{}{}  # {} added to {}", explain_, shell_word(saved.front()),
-                       reports::counted(saved.size(), "failure"), corpus_.folder_of(check));
+                       counted(saved.size(), "failure"), corpus_.folder_of(check));
   }
 
   /// `more`: what is told of one that passed.
@@ -414,17 +414,17 @@ class CiSession {
     if (!request_.json) {
       const char* mark = failed ? "FAIL   " : one.undecided ? "UNKNOWN" : "PASS   ";
       terminal_.out << fmt::format("{}  {}: {}\n", terminal_.paint(mark, status),
-                                   reports::printable(one.name),
-                                   reports::printable(failed          ? one.failure
+                                   printable(one.name),
+                                   printable(failed          ? one.failure
                                                       : one.undecided ? one.remark
                                                                       : more));
       if (failed && !one.detail.empty())
-        terminal_.out << "         " << reports::printable(one.detail) << "\n";
+        terminal_.out << "         " << printable(one.detail) << "\n";
       if (status == Status::holds && !extent.not_tested.empty()) {
-        terminal_.out << "         not tested: " << reports::listed(extent.not_tested) << "\n";
+        terminal_.out << "         not tested: " << listed(extent.not_tested) << "\n";
       }
       for (const std::string& warning : extent.warnings) {
-        terminal_.out << "         warning: " << reports::printable(warning) << "\n";
+        terminal_.out << "         warning: " << printable(warning) << "\n";
       }
       terminal_.out << std::flush;
     }
@@ -450,7 +450,7 @@ std::vector<std::string> warnings_of(const CiSession& session) {
     const std::string& name = session.cases()[i].name;
     const Extent& extent = session.extents()[i];
     if (!extent.not_tested.empty()) {
-      all.push_back(fmt::format("{}: not tested: {}", name, reports::listed(extent.not_tested)));
+      all.push_back(fmt::format("{}: not tested: {}", name, listed(extent.not_tested)));
     }
     for (const std::string& one : extent.warnings) all.push_back(fmt::format("{}: {}", name, one));
   }

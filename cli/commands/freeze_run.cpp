@@ -12,10 +12,10 @@
 
 #include "cli/output/explained_run.hpp"
 #include "cli/output/staging.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -32,11 +32,11 @@ Checked<WorldTime> time_of_step(const ReplayRequest& request, const Scenario& sc
   if (error != std::errc() || end != digits.data() + digits.size() || number == 0) {
     return wrong_usage("a step is a number from 1", where, "for example: --until step:4");
   }
-  const auto diagnosis = reports::diagnose(explained_run(scenario).outcome);
+  const auto diagnosis = diagnose(explained_run(scenario).outcome);
   if (!diagnosis)
     return wrong_usage("the run has no failure, so it has no steps", where, "give a time instead");
   if (number > diagnosis->steps.size()) {
-    return wrong_usage("the evidence has only " + reports::counted(diagnosis->steps.size(), "step"),
+    return wrong_usage("the evidence has only " + counted(diagnosis->steps.size(), "step"),
                        where, "`lockstep replay` without --until lists them");
   }
   return diagnosis->steps[number - 1].at;
@@ -84,18 +84,18 @@ std::string frozen_text(WorldTime at, const std::vector<FrozenNode>& nodes, cons
       fmt::format("Frozen at {} s\n\n{:<12} {:>8}  Command\n", to_text(at), "Node", "PID");
   for (const FrozenNode& node : nodes) {
     for (const FrozenProcess& process : node.processes) {
-      text += fmt::format("{} {:>8}  {}\n", reports::padded(reports::printable(node.name), 12),
+      text += fmt::format("{} {:>8}  {}\n", padded(printable(node.name), 12),
                           process.pid,
-                          reports::shortened(reports::printable(process.command), longest_command));
+                          shortened(printable(process.command), longest_command));
     }
   }
   for (const FrozenProbe& probe : freeze.probes) {
-    text += fmt::format("\n{} {}\n", probe.is_query ? ">" : "$", reports::printable(probe.text));
+    text += fmt::format("\n{} {}\n", probe.is_query ? ">" : "$", printable(probe.text));
     for (std::string line : probe.output) {
       std::ranges::replace(line, '\t', '|');
-      text += reports::printable(line) + "\n";
+      text += printable(line) + "\n";
     }
-    if (!probe.error.empty()) text += "error: " + reports::printable(probe.error) + "\n";
+    if (!probe.error.empty()) text += "error: " + printable(probe.error) + "\n";
   }
   return text;
 }
@@ -147,7 +147,7 @@ void wait_for_debugger(const ReplayRequest& request, const VerbContext& context)
 
 Checked<ExitCode> freeze_run(const ReplayRequest& request, const Scenario& scenario,
                              VerbContext context) {
-  if (!reports::uses_real_programs(scenario)) {
+  if (!uses_real_programs(scenario)) {
     return wrong_usage("a built-in lock has no processes or files", "--until " + request.until,
                        "to see its messages, run: " + context.command("replay", request.run));
   }
@@ -183,7 +183,7 @@ Checked<ExitCode> freeze_run(const ReplayRequest& request, const Scenario& scena
     terminal.out << (context.json ? frozen_json : frozen_text)(*frozen_at, nodes, freeze)
                  << std::flush;
     if (!request.output.empty() && write_error.empty() && !terminal.quiet) {
-      terminal.err << "saved the logs and files to " << reports::printable(request.output) << "\n";
+      terminal.err << "saved the logs and files to " << printable(request.output) << "\n";
     }
     wait_for_debugger(request, context);
   };

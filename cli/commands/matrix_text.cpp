@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
+#include "formats/wording/plain.hpp"
 #include "reports/html/matrix_advice.hpp"
 #include "reports/html/matrix_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -18,13 +18,13 @@ using reports::MatrixPageCell;
 using reports::MatrixPageRow;
 
 /// Rows of cells. The first row and the first column are headings.
-using MatrixGrid = std::vector<std::vector<reports::Remark>>;
+using MatrixGrid = std::vector<std::vector<Remark>>;
 
-reports::Remark grid_heading(const std::string& text) {
-  return {reports::Severity::fine, text};
+Remark grid_heading(const std::string& text) {
+  return {Severity::fine, text};
 }
 
-reports::Remark grid_cell(const MatrixPageCell& cell) {
+Remark grid_cell(const MatrixPageCell& cell) {
   const reports::MatrixResult result = reports::matrix_result(cell);
   return {result.worst.severity, result.words + cell.mark()};
 }
@@ -49,9 +49,9 @@ MatrixGrid grid_by_lock(const MatrixPage& matrix) {
   return grid;
 }
 
-std::string colored_cell(const reports::Remark& cell, const Terminal& terminal) {
-  if (cell.severity == reports::Severity::fine) return cell.text;
-  return terminal.paint(cell.text, cell.severity == reports::Severity::harm ? "31" : "33");
+std::string colored_cell(const Remark& cell, const Terminal& terminal) {
+  if (cell.severity == Severity::fine) return cell.text;
+  return terminal.paint(cell.text, cell.severity == Severity::harm ? "31" : "33");
 }
 
 std::string grid_text(const MatrixGrid& grid, const Terminal& terminal) {
@@ -77,10 +77,10 @@ std::string faults_by_result(const MatrixPage& matrix, const Terminal& terminal)
   constexpr std::size_t indent = 22;
   std::string text;
   for (const MatrixPageRow& row : matrix.rows) {
-    std::map<std::pair<reports::Severity, std::string>, std::vector<std::string>, std::greater<>>
+    std::map<std::pair<Severity, std::string>, std::vector<std::string>, std::greater<>>
         groups;
     for (std::size_t i = 0; i < matrix.columns.size(); ++i) {
-      const reports::Remark cell = grid_cell(row.cell(i));
+      const Remark cell = grid_cell(row.cell(i));
       groups[{cell.severity, cell.text}].push_back(matrix.columns[i].name);
     }
     text += terminal.paint(row.lock, "1") + "\n";
@@ -88,8 +88,8 @@ std::string faults_by_result(const MatrixPage& matrix, const Terminal& terminal)
       const std::string names = fmt::format("{}", fmt::join(faults, ", "));
       text += fmt::format(
           "  {}{}\n",
-          colored_cell({result.first, reports::padded(result.second, indent - 2)}, terminal),
-          reports::wrapped(names, indent, terminal.width));
+          colored_cell({result.first, padded(result.second, indent - 2)}, terminal),
+          wrapped(names, indent, terminal.width));
     }
   }
   return text;
@@ -105,10 +105,10 @@ std::string matrix_results(const MatrixPage& matrix, const Terminal& terminal) {
 std::string matrix_legend(const MatrixPage& matrix, std::size_t width) {
   std::string text = "\n";
   for (const reports::MatrixWord& entry : reports::matrix_key(matrix)) {
-    text += fmt::format("  {:<13}{}\n", entry.word, reports::wrapped(entry.meaning, 15, width));
+    text += fmt::format("  {:<13}{}\n", entry.word, wrapped(entry.meaning, 15, width));
   }
   for (const auto& note : reports::matrix_footnotes(matrix, &MatrixPageCell::note)) {
-    text += fmt::format("note: {}\n", reports::wrapped(note.cells + ": " + note.text, 6, width));
+    text += fmt::format("note: {}\n", wrapped(note.cells + ": " + note.text, 6, width));
   }
   return text;
 }
@@ -117,13 +117,13 @@ std::string matrix_details(const MatrixPage& matrix, std::size_t width) {
   std::string text = "\nTests, and their codes in JSON:\n";
   for (const auto& column : matrix.columns) {
     text += fmt::format("  {:<21}{:<5}{}\n", column.name, column.code,
-                        reports::wrapped(column.summary, 28, width));
+                        wrapped(column.summary, 28, width));
   }
   const auto reasons = reports::matrix_footnotes(matrix, &MatrixPageCell::why);
   if (!reasons.empty()) text += "\nDifferences from the locks' sources:\n";
   for (const auto& reason : reasons) {
-    text += fmt::format("  {}\n    {}\n", reports::wrapped(reason.cells, 2, width),
-                        reports::wrapped(reason.text, 4, width));
+    text += fmt::format("  {}\n    {}\n", wrapped(reason.cells, 2, width),
+                        wrapped(reason.text, 4, width));
   }
   return text;
 }
@@ -137,7 +137,7 @@ std::string marked_cells(const MatrixPage& matrix, std::size_t width) {
       const std::string line =
           fmt::format("{}/{} is {}: {}", row.lock, matrix.columns[i].name,
                       cell.agrees ? "inconclusive" : "unexpected", reports::matrix_evidence(cell));
-      text += fmt::format("{} {}\n", cell.mark(), reports::wrapped(line, 2, width));
+      text += fmt::format("{} {}\n", cell.mark(), wrapped(line, 2, width));
     }
   }
   return text;
@@ -147,7 +147,7 @@ std::string marked_cells(const MatrixPage& matrix, std::size_t width) {
 
 std::string matrix_text(const MatrixPage& matrix, ExitCode code, const VerbContext& context) {
   const Terminal& terminal = context.terminal;
-  std::string text = reports::wrapped(reports::matrix_answer(matrix), 0, terminal.width) + "\n";
+  std::string text = wrapped(reports::matrix_answer(matrix), 0, terminal.width) + "\n";
   if (!matrix.rows.empty()) {
     text += "\n" + matrix_results(matrix, terminal);
     if (!terminal.quiet) text += matrix_legend(matrix, terminal.width);

@@ -10,27 +10,27 @@
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/saved_outcome.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/assess/status/run_status.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 /// The last steps of the trace before the violation that the diagnosis explains.
 std::string steps_before(const Outcome& outcome) {
-  const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  const std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!diagnosis) return "";
   const Verdict* first = &outcome.verdicts[diagnosis->verdict];
   if (!first->at) return "";
   const std::vector<TraceEntry>& entries = outcome.trace.entries;
   WorldTime until = *first->at;
   // An invariant is checked at the end of the run, long after the race that broke it.
-  for (const reports::StoryStep& step : diagnosis->evidence) {
+  for (const StoryStep& step : diagnosis->evidence) {
     if (first->property == "invariants" && !step.mark.empty()) until = step.at;
   }
   std::size_t end = 0;
@@ -44,7 +44,7 @@ std::string steps_before(const Outcome& outcome) {
         entry.node < outcome.trace.nodes.size() ? outcome.trace.nodes[entry.node] : "?";
     const bool between = entry.peer != entry.node && entry.peer < outcome.trace.nodes.size();
     text += fmt::format("  {:>10}  {:<10} {:<8} {}{}\n", to_text(entry.at), who,
-                        name_of(entry.kind), reports::printable(entry.text),
+                        name_of(entry.kind), printable(entry.text),
                         between ? "  (" + outcome.trace.nodes[entry.peer] + ")" : "");
   }
   return text;
@@ -143,7 +143,7 @@ Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& save
     const auto kept = write_output(request.output, files, terminal);
     if (!kept) return complain(kept.error());
     if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      terminal.err << "saved to " << printable(request.output) << "\n";
     }
   }
   if (use == StepsUse::files_only) return code_of(timed.outcome, false);

@@ -4,7 +4,7 @@
 #include "cli/verbs.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/cpp_source.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 
@@ -13,7 +13,7 @@ Checked<ExitCode> check_awaits(const CheckAwaitsRequest& request, const VerbCont
   if (!text) return bad_file(request.file, {}, text.error());
   const auto found = cpp_source::miscompiled_awaits_in_unit(*text);
   for (const cpp_source::MiscompiledAwait& one : found) {
-    context.terminal.err << fmt::format("{}:{}: error: {}\n", reports::printable(one.file),
+    context.terminal.err << fmt::format("{}:{}: error: {}\n", printable(one.file),
                                         one.line, one.what);
   }
   return found.empty() ? ExitCode::met : ExitCode::violation;

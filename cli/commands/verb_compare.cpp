@@ -7,8 +7,8 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/analysis/compare.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -39,9 +39,9 @@ std::string shares(const Pairs& pairs) {
 
 std::string told(const OddRuns& odd, const CompareRequest& request, std::string_view what) {
   if (odd.count == 0) return {};
-  return fmt::format("{} {}, first for {} at seed {}: {}\n\n", reports::counted(odd.count, "run"),
-                     what, reports::printable(odd.side == 'A' ? request.a : request.b), odd.seed,
-                     reports::printable(odd.text));
+  return fmt::format("{} {}, first for {} at seed {}: {}\n\n", counted(odd.count, "run"),
+                     what, printable(odd.side == 'A' ? request.a : request.b), odd.seed,
+                     printable(odd.text));
 }
 
 /// The properties that can be compared.
@@ -68,7 +68,7 @@ std::string one_sided(const Comparison& result) {
     const bool of_a = one.a.judged > 0;
     const SideCount& side = of_a ? one.a : one.b;
     text += fmt::format("{:<22} checked for {} only: violated in {} of {}", one.name,
-                        of_a ? 'A' : 'B', side.violated, reports::counted(side.judged, "run"));
+                        of_a ? 'A' : 'B', side.violated, counted(side.judged, "run"));
     if (side.decided < side.judged) {
       text += fmt::format(", unknown in {}", side.judged - side.decided);
     }
@@ -79,8 +79,8 @@ std::string one_sided(const Comparison& result) {
 
 std::string told(const CompareRequest& request, const Comparison& result, std::uint64_t first) {
   std::string text =
-      fmt::format("A  {}\nB  {}\n{} of each, seeds {} to {}\n\n", reports::printable(request.a),
-                  reports::printable(request.b), reports::counted(result.runs, "run"), first,
+      fmt::format("A  {}\nB  {}\n{} of each, seeds {} to {}\n\n", printable(request.a),
+                  printable(request.b), counted(result.runs, "run"), first,
                   first + std::max<std::uint64_t>(result.runs, 1) - 1);
   text += told(result.failures, request, "stopped by an error");
   text += told(result.given_up, request, "gave up");
@@ -93,7 +93,7 @@ std::string told(const CompareRequest& request, const Comparison& result, std::u
   for (const auto& [side, names] :
        {std::pair('A', &result.not_tested_a), std::pair('B', &result.not_tested_b)}) {
     if (!names->empty())
-      text += fmt::format("not tested for {}: {}\n", side, reports::listed(*names));
+      text += fmt::format("not tested for {}: {}\n", side, listed(*names));
   }
   if (result.interrupted) text += "\ninterrupted: only completed seeds are counted\n";
   return text;

@@ -8,10 +8,10 @@
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/run.hpp"
 #include "reports/text/diagnosis_text.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -49,7 +49,7 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
   reports::TextOptions one_line = text;
   one_line.detail = reports::Detail::headline;
   std::string first_line = reports::tell(before, one_line, {.status = status_of_act(unfenced)});
-  std::optional<reports::Diagnosis> diagnosis = reports::diagnose(before);
+  std::optional<Diagnosis> diagnosis = diagnose(before);
   if (!diagnosis) return first_line;
   diagnosis->fix.command.clear();  // the second run shows the fix
   const std::string second_run = reports::labelled(
@@ -86,7 +86,7 @@ void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
   terminal.out << fmt::format(
       "\nReports  {}/timeline.html\n         {}/timeline.html\n\n"
       "{} without fencing, {} with it (exit {}): the demo {} as expected\n",
-      reports::printable(unfenced.folder), reports::printable(fenced.folder), result(unfenced),
+      printable(unfenced.folder), printable(fenced.folder), result(unfenced),
       result(fenced), static_cast<int>(code), code == ExitCode::met ? "ran" : "did not run");
 }
 

@@ -7,7 +7,7 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -52,7 +52,7 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
   if (keep) {
     const auto kept = write_output(request.output, files_of(report), context.terminal);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    if (!terminal.quiet) terminal.err << "saved to " << printable(request.output) << "\n";
   }
   terminal.out << (context.json ? json_of(report) : tell(report));
   return code_of(envelope);

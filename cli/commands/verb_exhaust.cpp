@@ -6,22 +6,22 @@
 
 #include "backends/backend.hpp"
 #include "checker/check_result.hpp"
+#include "checker/damage.hpp"
 #include "checker/property.hpp"
 #include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
-#include "core/suggest.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/text/suggest.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/run.hpp"
 #include "harness/search/exhaust.hpp"
 #include "reports/text/answer.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -110,10 +110,10 @@ std::string bound_of(const ExhaustOptions& options) {
   const auto field = [](const char* label, const std::string& value) {
     return reports::labelled(label, value, reports::field_indent);
   };
-  std::string clients = reports::counted(static_cast<std::uint64_t>(base.clients), "client");
+  std::string clients = counted(static_cast<std::uint64_t>(base.clients), "client");
   if (base.workload_settings.contains("operations")) {
     const auto count = static_cast<std::uint64_t>(base.workload_settings.number("operations"));
-    clients += fmt::format(", {} each", reports::counted(count, "operation"));
+    clients += fmt::format(", {} each", counted(count, "operation"));
   }
   if (const Backend* lock = find_backend(base.lock);
       lock && base.lock_settings.contains(lock->lease)) {
@@ -127,7 +127,7 @@ std::string bound_of(const ExhaustOptions& options) {
   text += field("Checked", fmt::format("{}", fmt::join(options.properties, ", ")));
   text += field("Searched", fmt::format("up to {} in the schedule of seed {} only, injected just "
                                         "before each event of a node, or into each message:",
-                                        reports::counted(options.faults, "fault"), base.seed));
+                                        counted(options.faults, "fault"), base.seed));
   for (const ExhaustKind& kind : exhaustive_kinds()) {
     if (!kind.is_selected_by(options.kinds)) continue;
     text += fmt::format("  {:<11} {}\n", kind.name, kind.summary);
@@ -148,7 +148,7 @@ std::string doubts(const ExhaustResult& result) {
   }
   if (result.undecided > 0) {
     text += fmt::format("{} gave up or had an inconclusive check\n",
-                        reports::counted(result.undecided, "run"));
+                        counted(result.undecided, "run"));
   }
   for (const std::string& property : result.unjudged) {
     text += fmt::format("{} does not apply to this scenario, so it was not checked\n", property);
@@ -217,7 +217,7 @@ std::string exhaust_answer(const ExhaustOptions& options, const ExhaustResult& r
     const std::size_t faults = result.violation->faults.size();
     std::string text = line(
         "FAIL", Status::violated,
-        fmt::format("{} is violated with {}", result.property, reports::counted(faults, "fault")));
+        fmt::format("{} is violated with {}", result.property, counted(faults, "fault")));
     const Outcome outcome = watched_run(*result.violation, {}, options.bounds);
     for (const FaultSpan& span : outcome.record.faults) {
       text += fmt::format("  at {} s  {}\n", to_text(span.from), span.text);
@@ -232,7 +232,7 @@ std::string exhaust_answer(const ExhaustOptions& options, const ExhaustResult& r
     return line("UNKNOWN", Status::unknown, "no violations found, but not everything was checked");
   }
   return line("PASS", Status::holds,
-              "no violations found with up to " + reports::counted(options.faults, "fault"));
+              "no violations found with up to " + counted(options.faults, "fault"));
 }
 
 std::string exhaust_details(const ExhaustOptions& options, const ExhaustResult& result,
@@ -245,11 +245,11 @@ std::string exhaust_details(const ExhaustOptions& options, const ExhaustResult& 
   text += "\n";
   for (std::size_t i = 0; i < result.placements.size(); ++i) {
     text += i == 0
-                ? reports::counted(result.placements[i], "run") + " without faults\n"
-                : fmt::format("{} of {}\n", reports::counted(result.placements[i], "combination"),
-                              reports::counted(i, "fault"));
+                ? counted(result.placements[i], "run") + " without faults\n"
+                : fmt::format("{} of {}\n", counted(result.placements[i], "combination"),
+                              counted(i, "fault"));
   }
-  return text + fmt::format("{} in {}.{} s\n", reports::counted(result.runs, "run"), wall / 1s,
+  return text + fmt::format("{} in {}.{} s\n", counted(result.runs, "run"), wall / 1s,
                             wall / 100ms % 10);
 }
 
@@ -264,7 +264,7 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
   files.push_back({"exhaust.json", json_of(options, result, wall)});
   Checked<void> kept = write_output(request.output, files, terminal);
   if (kept && !terminal.quiet)
-    terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    terminal.err << "saved to " << printable(request.output) << "\n";
   return kept;
 }
 
@@ -292,7 +292,7 @@ Checked<ExitCode> place_faults(const ExhaustRequest& typed, VerbContext context)
       if (now < next) return;
       next = now + often;
       const std::string line =
-          fmt::format("{} of {} combinations of {}", done, known, reports::counted(level, "fault"));
+          fmt::format("{} of {} combinations of {}", done, known, counted(level, "fault"));
       terminal.err << (progress ? "\r\x1b[K  " + line : line + "\n") << std::flush;
     };
   }

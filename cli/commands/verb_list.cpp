@@ -7,10 +7,10 @@
 #include "cli/help/layout.hpp"
 #include "cli/input/unknown_name.hpp"
 #include "cli/verbs.hpp"
-#include "core/suggest.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/text/suggest.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -27,7 +27,7 @@ std::string summary_with_alias(const catalog::Entry& entry) {
 
 void print_entry_details(const catalog::Entry& entry, const Terminal& terminal) {
   terminal.out << fmt::format("{}\n  {}\n", terminal.paint(entry.name, "1"),
-                              reports::wrapped(summary_with_alias(entry), 2, terminal.width));
+                              wrapped(summary_with_alias(entry), 2, terminal.width));
   std::vector<help::Term> facts;
   for (const catalog::Fact& fact : entry.facts) {
     if (!fact.label.empty() && !fact.text.empty())
@@ -75,7 +75,7 @@ void print_topic_overview(const std::vector<Listing>& listings, const Terminal& 
       names.resize(shown - 1);
       names.push_back(fmt::format("{} more", listing.entries.size() - names.size()));
     }
-    topics.terms.push_back({std::string(listing.topic->name), reports::listed(names)});
+    topics.terms.push_back({std::string(listing.topic->name), listed(names)});
   }
   terminal.out << help::format_sections(
       {topics, {"", "Run `lockstep list TOPIC` for all entries."}}, terminal);

@@ -11,7 +11,7 @@
 #include "cli/verbs.hpp"
 #include "completion_files.hpp"
 #include "formats/history/detect.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -37,7 +37,7 @@ Checked<ExitCode> write_reference(const std::filesystem::path& directory,
   }
   if (!terminal.quiet)
     terminal.err << fmt::format("saved {} pages to {}\n", pages.size(),
-                                reports::printable(directory.string()));
+                                printable(directory.string()));
   return ExitCode::met;
 }
 

@@ -11,18 +11,18 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
 #include "cli/verbs.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/matrix/matrix.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "reports/diagnosis/severity.hpp"
 #include "reports/html/matrix_page.hpp"
 #include "reports/html/matrix_words.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -109,7 +109,7 @@ std::string source_of(const Backend& lock, const MatrixCell& cell) {
 bool did_harm(const MatrixCell& cell) {
   if (cell.effect_violations > 0) return true;
   if (!cell.scenario || find_fault_class(cell.fault) == nullptr) return false;
-  return !reports::worst_harm(reports::violated_by(run(*cell.scenario))).empty();
+  return !worst_harm(violated_by(run(*cell.scenario))).empty();
 }
 
 /// Explains the results that depend on the fault: "yes*", and two codes as in "ok, Rn Fo: F".
@@ -233,7 +233,7 @@ Checked<ExitCode> measure_cells(const MatrixRequest& typed, VerbContext context)
     const auto kept = write_output(request.output, files_of(cells, json, page), context.terminal);
     if (!kept) return complain(kept.error());
     if (!terminal.quiet)
-      terminal.err << "saved to " << reports::printable(request.output) << ": open index.html\n";
+      terminal.err << "saved to " << printable(request.output) << ": open index.html\n";
   }
   const ExitCode code = code_of(cells, interrupted);
   terminal.out << (context.json ? json : matrix_text(matrix, code, context));

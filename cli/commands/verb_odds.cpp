@@ -8,12 +8,12 @@
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/analysis/no_return.hpp"
 #include "harness/plug_in.hpp"
 #include "reports/html/odds_page.hpp"
 #include "reports/report.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -21,14 +21,14 @@ namespace {
 std::string told(const NoReturn& result, std::uint64_t futures) {
   std::string text = fmt::format(
       "The chance that {} is violated, just after each event\n(measured with {} per event)\n\n",
-      result.property, reports::counted(futures, "alternative continuation"));
+      result.property, counted(futures, "alternative continuation"));
   for (std::size_t i = 0; i < result.chances.size(); ++i) {
     const Chance& chance = result.chances[i];
     constexpr std::size_t width = 10;
     const auto filled = static_cast<std::size_t>(chance.odds.share() * width + 0.5);
     text += fmt::format("{} {:>10}  {:>4.0f}%  {:<10}  {}\n", i > 0 && i == result.jump ? '>' : ' ',
                         to_text(chance.at), chance.odds.share() * 100, std::string(filled, '#'),
-                        reports::printable(chance.event));
+                        printable(chance.event));
   }
   if (result.interrupted) {
     text += "\ninterrupted: events that were not measured are missing from this list\n";
@@ -45,7 +45,7 @@ std::string told(const NoReturn& result, std::uint64_t futures) {
                       result.interrupted ? "So far, the chance rose most"
                       : sure             ? "The violation became likely"
                                          : "The chance rose most",
-                      to_text(after.at), reports::printable(after.event), percent(before.odds),
+                      to_text(after.at), printable(after.event), percent(before.odds),
                       percent(after.odds));
   if (!sure)
     text += "note: the confidence intervals overlap; increase --futures to confirm the rise\n";
@@ -125,7 +125,7 @@ Checked<ExitCode> tell_odds(const OddsRequest& request, VerbContext context) {
                                    context.terminal);
     if (!kept) return complain(kept.error());
     if (!context.terminal.quiet)
-      context.terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      context.terminal.err << "saved to " << printable(request.output) << "\n";
   }
   context.terminal.out << (context.json ? json_of(*result) : told(*result, options.futures));
   return result->interrupted ? ExitCode::interrupted : ExitCode::met;

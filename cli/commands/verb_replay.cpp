@@ -12,12 +12,12 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/saved_outcome.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -106,7 +106,7 @@ void tell_text(const SavedOutcome& saved, const Outcome& now,
   terminal.out
       << "  The scenario or Lockstep has changed, or the run depends on something outside\n"
          "  the scenario. Run `lockstep doctor` to see which build this is.\n";
-  if (!reports::uses_real_programs(now.scenario)) return;
+  if (!uses_real_programs(now.scenario)) return;
   terminal.out << fmt::format(
       "  Your program also depends on the files that it reads, and on these variables:\n"
       "  {}. To pin a variable, put `env NAME=VALUE` before the program's command.\n",

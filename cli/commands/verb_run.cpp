@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checker/violation.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/input/fault_names.hpp"
 #include "cli/input/required.hpp"
@@ -11,14 +12,13 @@
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "core/violation.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/workers/slow_runs.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/diagnosis/severity.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 
@@ -34,10 +34,10 @@ std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome, Exit
   if (!saved.fixed || code != ExitCode::violation || !std::ranges::all_of(prevented, passes)) {
     return "";
   }
-  const bool is_damaged = !reports::worst_harm(reports::violated_by(outcome)).empty();
-  if (!is_damaged) return fmt::format("the fix works: {} passed", reports::listed(prevented));
+  const bool is_damaged = !worst_harm(violated_by(outcome)).empty();
+  if (!is_damaged) return fmt::format("the fix works: {} passed", listed(prevented));
   return fmt::format("the fix only makes {} pass; the damage has another cause",
-                     reports::listed(prevented));
+                     listed(prevented));
 }
 
 /// The test of the same target. It has no trial for a plugin's own faults, but a sweep does.
@@ -94,10 +94,10 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   note_checkout(scenario, request.scenario.lock, context.terminal);
   const bool keep = !request.output.empty();
   // Tracing costs little beside real programs, and much less than running them again for it.
-  const bool traces = keep || !exports->empty() || reports::uses_real_programs(scenario);
+  const bool traces = keep || !exports->empty() || uses_real_programs(scenario);
   Terminal& terminal = context.terminal;
   const workers::SlowRunListener slow_runs([&terminal](const std::string& note) {
-    if (!terminal.quiet) terminal.err << "note: " << reports::printable(note) << "\n";
+    if (!terminal.quiet) terminal.err << "note: " << printable(note) << "\n";
   });
   TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
@@ -117,7 +117,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     const auto kept = write_output(request.output, files, context.terminal);
     if (!kept) return complain(kept.error());
     if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      terminal.err << "saved to " << printable(request.output) << "\n";
     }
   }
   const bool expected = request.expect == "violation";

@@ -10,11 +10,11 @@
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/matrix/columns.hpp"
 #include "harness/matrix/scoreboard.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -83,7 +83,7 @@ std::string standings_table(const std::vector<ScoreLine>& lines, const ScoreOpti
     if (against_random) {
       text +=
           fmt::format(" {} | {} ({}) |", tenths(one.times_fewer_tenths),
-                      tenths(one.times_fewer_hard_tenths), reports::counted(one.hard_bugs, "bug"));
+                      tenths(one.times_fewer_hard_tenths), counted(one.hard_bugs, "bug"));
     }
     text += "\n";
   }
@@ -136,7 +136,7 @@ std::string page_of(const std::vector<ScoreLine>& lines, const ScoreboardRequest
                     const ScoreOptions& options, std::size_t bugs, bool interrupted) {
   const std::string partial = interrupted
                                   ? fmt::format("**Interrupted: {} of {} were measured.**\n\n",
-                                                lines.size(), reports::counted(bugs, "bug"))
+                                                lines.size(), counted(bugs, "bug"))
                                   : "";
   return fmt::format(
       "# Scoreboard\n\n"
@@ -147,7 +147,7 @@ std::string page_of(const std::vector<ScoreLine>& lines, const ScoreboardRequest
       "inputs.\n\n"
       "{}{}\nEach cell below shows the median (worst) runs, then the median (worst) CPU seconds.\n"
       "`>` means that at least one search gave up.\n\n{}",
-      command_of(request, options), reports::counted(options.repetitions, "time"),
+      command_of(request, options), counted(options.repetitions, "time"),
       seconds(options.most_cpu), options.most_runs, partial, standings_table(lines, options),
       bugs_table(lines, options));
 }

@@ -5,8 +5,8 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -54,7 +54,7 @@ Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context) 
       return complain(kept.error());
     }
     if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      terminal.err << "saved to " << printable(request.output) << "\n";
     }
   }
   if (context.json) {

@@ -4,8 +4,8 @@
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/versus.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -49,7 +49,7 @@ Checked<ExitCode> versus(const VersusRequest& request, VerbContext context) {
                                     {"b.toml", write_scenario(*right)}},
                                    context.terminal);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    if (!terminal.quiet) terminal.err << "saved to " << printable(request.output) << "\n";
   }
   terminal.out << (context.json ? reports::versus_json(a, b) : reports::versus_text(a, b));
   const bool failed = !before.failure.empty() || !after.failure.empty();

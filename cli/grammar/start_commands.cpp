@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include "cli/catalog/catalog.hpp"
 #include "cli/grammar/shared_options.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep::grammar {
 namespace {

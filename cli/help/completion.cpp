@@ -13,10 +13,10 @@
 #include "cli/libraries/setup.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/lesson.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/assess/experiments/envelope.hpp"
 #include "harness/matrix/columns.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
-#include "reports/wording/plain.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
@@ -56,7 +56,7 @@ class Completer {
     }
     std::string out = takes_path_ ? "files\n" : "words\n";
     for (const help::Term& offered : offers_)
-      out += reports::printable(offered.name) + '\t' + reports::printable(offered.text) + '\n';
+      out += printable(offered.name) + '\t' + printable(offered.text) + '\n';
     return out;
   }
 

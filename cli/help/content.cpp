@@ -5,7 +5,7 @@
 #include "cli/catalog/catalog.hpp"
 #include "cli/grammar/values.hpp"
 #include "cli/support/exit_code.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep::help {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::help {
 namespace {
@@ -14,7 +14,7 @@ constexpr std::size_t name_margins = 4;
 std::size_t text_column(const std::vector<Term>& terms, std::size_t width) {
   std::size_t column = 8;
   for (const Term& term : terms) {
-    const std::size_t needed = reports::columns(term.name) + name_margins;
+    const std::size_t needed = columns(term.name) + name_margins;
     if (needed <= width * 2 / 5) column = std::max(column, needed);
   }
   return column;
@@ -32,7 +32,7 @@ std::string wrap_prose(std::string text, std::size_t indent, std::size_t width) 
     if (indent + length <= width) std::replace(&text[at], &text[end], ' ', glue);
     at = end;
   }
-  text = reports::wrapped(text, indent, width);
+  text = wrapped(text, indent, width);
   std::ranges::replace(text, glue, ' ');
   return text;
 }
@@ -40,8 +40,8 @@ std::string wrap_prose(std::string text, std::size_t indent, std::size_t width) 
 std::string align_terms(const std::vector<Term>& terms, std::size_t column, std::size_t width) {
   std::string out;
   for (const Term& term : terms) {
-    const bool fits = reports::columns(term.name) + name_margins <= column;
-    out += fits ? reports::padded("  " + term.name, column)
+    const bool fits = columns(term.name) + name_margins <= column;
+    out += fits ? padded("  " + term.name, column)
                 : fmt::format("  {}\n{:{}}", term.name, "", column);
     out += wrap_prose(term.text, column, width) + '\n';
   }

@@ -6,23 +6,23 @@
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/content.hpp"
 #include "cli/verbs.hpp"
-#include "core/suggest.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/text/suggest.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 std::string help_header(const std::string& summary, const std::string& usage,
                         const Terminal& terminal) {
-  return fmt::format("{}\n\n{} {}\n\n", reports::wrapped(summary + '.', 0, terminal.width),
-                     terminal.paint("Usage:", "1"), reports::wrapped(usage, 7, terminal.width));
+  return fmt::format("{}\n\n{} {}\n\n", wrapped(summary + '.', 0, terminal.width),
+                     terminal.paint("Usage:", "1"), wrapped(usage, 7, terminal.width));
 }
 
 /// Continues long lines with a backslash, so that the command can still be pasted.
 std::string example_lines(const std::string& command, std::size_t width) {
   if (command.size() + 2 <= width) return fmt::format("  {}\n", command);
   std::string out = "  ";
-  for (const char c : reports::wrapped(command, 4, width - 2)) {
+  for (const char c : wrapped(command, 4, width - 2)) {
     if (c == '\n') out += " \\";
     out += c;
   }
@@ -57,8 +57,8 @@ std::string all_commands_help(const Terminal& terminal) {
     if (group.is_brief) {
       const std::string names =
           fmt::format("{}", fmt::join(names_in(group.current_commands()), ", "));
-      brief_groups += terminal.paint(reports::padded(group.title + ':', names_column), "1");
-      brief_groups += reports::wrapped(names, names_column, terminal.width) + '\n';
+      brief_groups += terminal.paint(padded(group.title + ':', names_column), "1");
+      brief_groups += wrapped(names, names_column, terminal.width) + '\n';
       continue;
     }
     sections.push_back({group.title});
@@ -76,7 +76,7 @@ std::string command_help(const grammar::Command& command, const Terminal& termin
       {help::Section{"", help::description_of(command)}, help::Section{"Examples"}}, terminal);
   for (const grammar::Example& example : command.examples) {
     out += "  # ";
-    for (const char c : reports::wrapped(example.purpose, 0, terminal.width - 4)) {
+    for (const char c : wrapped(example.purpose, 0, terminal.width - 4)) {
       out += c;
       if (c == '\n') out += "  # ";
     }

@@ -5,11 +5,11 @@
 
 #include "cli/input/deployment_source.hpp"
 #include "core/program_settings.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -72,7 +72,7 @@ fs::path checkout_for(const Scenario& scenario, const fs::path& file) {
 }  // namespace
 
 Checked<void> find_checkout(Scenario& scenario, const std::string& file) {
-  if (!reports::uses_real_programs(scenario)) return {};
+  if (!uses_real_programs(scenario)) return {};
   const fs::path found = checkout_for(scenario, file);
   if (found.empty()) {
     return complain({ExitCode::bad_file,
@@ -93,7 +93,7 @@ Checked<void> find_checkout(Scenario& scenario, const std::string& file) {
 }
 
 std::string portable_scenario(Scenario scenario, const std::string& directory) {
-  if (!reports::uses_real_programs(scenario)) return write_scenario(scenario);
+  if (!uses_real_programs(scenario)) return write_scenario(scenario);
   const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
   const fs::path place = real_path(directory);
   if (std::ranges::mismatch(checkout, place).in1 == checkout.end())
@@ -109,12 +109,12 @@ Scenario with_reference_to_file(Scenario scenario) {
 }
 
 void note_checkout(const Scenario& scenario, const std::string& target, Terminal& terminal) {
-  if (terminal.quiet || !reports::uses_real_programs(scenario) || names_deployment(target) ||
+  if (terminal.quiet || !uses_real_programs(scenario) || names_deployment(target) ||
       workers::names_program(target))
     return;
   const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
   if (checkout == real_path(".")) return;
-  terminal.err << "note: the programs run in " << reports::printable(checkout.string()) << "\n";
+  terminal.err << "note: the programs run in " << printable(checkout.string()) << "\n";
 }
 
 }  // namespace lockstep

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/config/read_cluster.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -88,7 +88,7 @@ Checked<Scenario> deployment_of_program(const std::string& command,
 }
 
 Checked<void> check_deployment(Scenario& scenario, const std::string& scenario_path) {
-  if (reports::uses_real_programs(scenario)) deployment::hide_secrets(scenario.lock_settings);
+  if (uses_real_programs(scenario)) deployment::hide_secrets(scenario.lock_settings);
   if (!runs_deployment(scenario)) return {};
   deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
   std::error_code absent;

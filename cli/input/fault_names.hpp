@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 
 namespace lockstep {
 

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/input/deployment_source.hpp"
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "programs/deployment/deployment_lock.hpp"

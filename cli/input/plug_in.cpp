@@ -8,9 +8,9 @@
 
 #include "cli/input/scenario_source.hpp"
 #include "formats/history/detect.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/plugin_flags.hpp"
 #include "include/lockstep/plugin.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep {
 namespace {
@@ -55,7 +55,7 @@ Checked<void> check_stamp(const std::string& file) {
   if (decisive_part(*stamp) == decisive_part(LOCKSTEP_STAMP)) return {};
   return complain(
       {ExitCode::bad_file, "this plugin was built for a different version of Lockstep", file,
-       fmt::format("  plugin:    {}\n  lockstep:  {}", reports::printable(*stamp), LOCKSTEP_STAMP),
+       fmt::format("  plugin:    {}\n  lockstep:  {}", printable(*stamp), LOCKSTEP_STAMP),
        "rebuild the plugin with this version's headers and compiler"});
 }
 
@@ -100,7 +100,7 @@ void suggest_plug_ins(const std::vector<std::string>& files) {
   std::vector<std::string> absolute = files;
   std::error_code ignored;
   for (std::string& file : absolute) file = std::filesystem::absolute(file, ignored);
-  reports::plugin_flags() = plug_in_flags(absolute);
+  plugin_flags() = plug_in_flags(absolute);
 }
 
 std::string with_plug_ins(std::string command) {

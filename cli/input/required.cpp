@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "checker/violation.hpp"
 #include "cli/output/shrink_files.hpp"
-#include "core/violation.hpp"
 
 namespace lockstep {
 

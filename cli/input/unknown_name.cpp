@@ -11,11 +11,11 @@
 #include "cli/help/layout.hpp"
 #include "cli/input/fault_names.hpp"
 #include "core/sorting.hpp"
-#include "core/suggest.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/suggest.hpp"
+#include "formats/wording/plain.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -100,7 +100,7 @@ tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& type
     rows.resize(max_listed_names);
   }
   std::string note = fmt::format("note: these built-in locks match \"{}\":\n{}",
-                                 reports::printable(typed), help::format_terms(rows, 80));
+                                 printable(typed), help::format_terms(rows, 80));
   note.pop_back();
   return complain(
       {.what = std::move(what), .excerpt = std::move(note), .advice = std::move(advice)});

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/violation.hpp"
+#include "checker/violation.hpp"
 #include "harness/assess/status/stale_holders.hpp"
 
 namespace lockstep {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {

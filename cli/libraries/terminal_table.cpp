@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "formats/wording/plain.hpp"
 #include "reports/assess/library_ranking.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -19,7 +19,7 @@ void print_wrapped(const std::string& prefix, std::size_t indent, const std::str
                    Terminal& terminal) {
   constexpr std::size_t line_width = 100;
   terminal.out << prefix;
-  std::istringstream words(reports::printable(text));
+  std::istringstream words(printable(text));
   std::size_t column = indent;
   for (std::string word; words >> word; column += 1 + word.size()) {
     if (column > indent && column + 1 + word.size() > line_width) {
@@ -41,13 +41,13 @@ void print_rows(const LibraryTable& table, Terminal& terminal) {
   std::string store;
   for (const LibraryRow* row : ranked_rows(table)) {
     if (store_of(*row) != store) {
-      terminal.out << (store.empty() ? "" : "\n") << reports::printable(store_of(*row)) << "\n";
+      terminal.out << (store.empty() ? "" : "\n") << printable(store_of(*row)) << "\n";
       store = store_of(*row);
     }
     std::string status = fmt::format("  {:<{}}", status_label_of(*row), status_width);
     if (status_of(*row) == TestStatus::bug) status = terminal.paint(status, "1;31");
     const std::string report = report_of(*row).empty() ? "" : "; see " + report_of(*row);
-    print_wrapped(fmt::format("{} {:<{}}", status, reports::printable(row->name), width),
+    print_wrapped(fmt::format("{} {:<{}}", status, printable(row->name), width),
                   status_width + 3 + width, advice_for(table, *row) + report, terminal);
   }
 }

@@ -14,10 +14,10 @@
 #include "cli/libraries/terminal_table.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/program.hpp"
 #include "reports/export/libraries_markdown.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -130,7 +130,7 @@ Checked<void> fill_rows(const Libraries& libraries, const LibrariesRequest& requ
     if (!ok) return ok;
     if (terminal.quiet || libraries.size() == 1) continue;
     terminal.err << fmt::format("{} of {}: {} {}\n", i + 1, libraries.size(), status_label_of(row),
-                                reports::printable(row.name));
+                                printable(row.name));
   }
   table.interrupted = tester.is_over();
   return {};
@@ -151,7 +151,7 @@ Checked<ExitCode> test_all(const Libraries& libraries, const LibrariesRequest& r
   if (const Checked<void> ok = save_table(table, tester.files(), output, terminal); !ok)
     return complain(ok.error());
   if (!terminal.quiet)
-    terminal.err << "Saved to " << reports::printable(output) << ": open index.html\n";
+    terminal.err << "Saved to " << printable(output) << ": open index.html\n";
   return code_of(table);
 }
 

@@ -5,7 +5,7 @@
 #include "checker/property.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -90,13 +90,13 @@ std::vector<std::string> notes_on(const EnvelopeReport& report) {
   }
   if (envelope.failures > 0) {
     notes.push_back(fmt::format("an error stopped {}: {}",
-                                reports::counted(envelope.failures, "run"),
-                                reports::printable(envelope.first_failure)));
+                                counted(envelope.failures, "run"),
+                                printable(envelope.first_failure)));
   }
   if (envelope.diverged > 0) {
     notes.push_back(fmt::format("{} could not be reproduced: {}",
-                                reports::counted(envelope.diverged, "run"),
-                                reports::printable(envelope.first_divergence)));
+                                counted(envelope.diverged, "run"),
+                                printable(envelope.first_divergence)));
   }
   return notes;
 }
@@ -106,9 +106,9 @@ std::string tell(const EnvelopeReport& report) {
   std::string text = fmt::format(
       "{}\n\n{}, {}{}: the worst moments and {} per point, {} in total\n"
       "  . safe   # unsafe   ? unknown   - invalid scenario   ~ between tested points\n\n",
-      reports::wrapped(lead_of(report), 0, 80), report.base.lock, report.options.property,
+      wrapped(lead_of(report), 0, 80), report.base.lock, report.options.property,
       report.options.counts_damage ? " and data" : "",
-      reports::counted(report.options.seeds, "run"), reports::grouped(envelope.runs));
+      counted(report.options.seeds, "run"), grouped(envelope.runs));
   text += map_of(envelope) + "\n";
   for (const EnvelopeColumn& column : envelope.columns) {
     text += "  " + line_of(envelope, column) + "\n";

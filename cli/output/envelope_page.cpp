@@ -8,9 +8,9 @@
 
 #include "cli/output/envelope_files.hpp"
 #include "cli_pages.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -142,7 +142,7 @@ std::string page_of(const EnvelopeReport& report) {
   }
   return reports::render_page(page_files::envelope_html, report.base.lock + ": safety envelope",
                               reports::PagePolicy::nothing,
-                              {{"runs", reports::counted(report.options.seeds, "run")},
+                              {{"runs", counted(report.options.seeds, "run")},
                                {"property", report.options.property},
                                {"lock", report.base.lock},
                                {"lead", lead_of(report)},

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/violation.hpp"
+#include "checker/violation.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-// Prepares a run for reports::diagnose. Every command uses this, so all of them show one cause.
+// Prepares a run for diagnose. Every command uses this, so all of them show one cause.
 
 #include <string>
 

@@ -2,9 +2,9 @@
 
 #include <fmt/core.h>
 
+#include "checker/damage.hpp"
 #include "cli/output/file.hpp"
-#include "core/damage.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 #include "reports/text/answer.hpp"
 
 namespace lockstep {

@@ -12,7 +12,7 @@
 #include "cli/output/signature.hpp"
 #include "cli/output/staging.hpp"
 #include "formats/history/detect.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -151,12 +151,12 @@ Checked<void> write_output(const std::string& folder, const std::vector<OutputFi
   constexpr std::size_t most_names = 3;
   if (const std::size_t count = deleted.size(); count > most_names) {
     deleted.resize(most_names);
-    deleted.push_back(reports::counted(count - most_names, "other file"));
+    deleted.push_back(counted(count - most_names, "other file"));
   }
   terminal.err << fmt::format(
       "warning: replaced the earlier result in {}, and deleted {}\n"
       "help: to keep several results, give each one its own directory with -o\n",
-      reports::printable(folder), reports::printable(reports::listed(deleted)));
+      printable(folder), printable(listed(deleted)));
   return written;
 }
 

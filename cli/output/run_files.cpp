@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "checker/check_result.hpp"
+#include "checker/damage.hpp"
 #include "cli/input/plug_in.hpp"
-#include "core/damage.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"

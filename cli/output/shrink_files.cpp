@@ -11,8 +11,8 @@
 #include "cli/output/explained_run.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -20,13 +20,13 @@ namespace {
 std::string size_of(const Scenario& scenario) {
   const std::int64_t operations = scenario.workload_settings.number("operations");
   const auto count = [](auto number, const char* noun) {
-    return reports::counted(static_cast<std::uint64_t>(number), noun);
+    return counted(static_cast<std::uint64_t>(number), noun);
   };
   return fmt::format(
       "{}, {}, {} and {}", count(scenario.clients, "client"),
       count(scenario.faults.size(), "fault"),
       operations == 0 ? "no operation limit" : count(operations, "operation") + " each",
-      reports::brief(scenario.duration));
+      brief(scenario.duration));
 }
 
 /// Shrinking also rounds and resets settings. size_of() shows the other changes.
@@ -115,7 +115,7 @@ std::string tell(const ShrunkRun& run) {
   };
   add("Original", size_of(run.found));
   add("Shrunk", fmt::format("{}, in {}", size_of(run.small.scenario),
-                            reports::counted(run.small.runs, "run")));
+                            counted(run.small.runs, "run")));
   add("Changed", changed_settings(run.found, run.small.scenario));
   add("Minimal", run.small.minimal ? "yes: it needs each of its faults, clients and operations"
                                    : "unknown: shrinking ended early");

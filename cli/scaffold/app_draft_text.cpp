@@ -6,7 +6,7 @@
 
 #include "cli/scaffold/app_draft.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -33,7 +33,7 @@ std::string toml_strings(std::vector<std::string> texts) {
 std::string toml_line(const std::string& key, const std::string& value,
                       const std::string& guess = {}) {
   const std::string comment =
-      guess.empty() ? "" : fmt::format("  {} {}", guess_mark, reports::printable(guess));
+      guess.empty() ? "" : fmt::format("  {} {}", guess_mark, printable(guess));
   return fmt::format("{} = {}{}\n", toml_key(key), value, comment);
 }
 
@@ -153,9 +153,9 @@ std::string text_of_draft(const AppDraft& draft) {
   std::string text =
       draft.sources.empty()
           ? ""
-          : fmt::format("# Drafted from {}.\n", reports::printable(reports::listed(draft.sources)));
+          : fmt::format("# Drafted from {}.\n", printable(listed(draft.sources)));
   for (const std::string& omission : draft.omissions)
-    text += fmt::format("# {}\n", reports::printable(omission));
+    text += fmt::format("# {}\n", printable(omission));
   const bool has_compose = !draft.compose_file.empty();
   if (has_compose) text += compose_line(draft);
   if (!draft.openapi.empty())

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "formats/text/decoding.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::drafting {
 namespace {
@@ -47,7 +47,7 @@ Words ProjectTree::entries_of(const std::string& directory) const {
   for (std::filesystem::directory_iterator at(root_ / directory, unreadable), end; at != end;
        at.increment(unreadable)) {
     const std::string name = at->path().filename();
-    if (reports::printable(name) == name) paths.push_back(joined(directory, name));
+    if (printable(name) == name) paths.push_back(joined(directory, name));
   }
   std::ranges::sort(paths);
   return paths;

@@ -13,11 +13,11 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/images/host_tool.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -182,12 +182,12 @@ void print_init(const std::vector<std::string>& written, const std::vector<std::
     return;
   }
   for (const std::string& file : written) {
-    out << "Wrote " << reports::printable(file) << "\n";
+    out << "Wrote " << printable(file) << "\n";
     if (file.ends_with(".gitlab/lockstep.yml"))
       out << "Add it to .gitlab-ci.yml with: include: .gitlab/lockstep.yml\n";
   }
   for (const std::string& file : kept)
-    out << "Kept the existing " << reports::printable(file) << "\n";
+    out << "Kept the existing " << printable(file) << "\n";
   if (context.terminal.quiet) return;
   out << fmt::format("\nCheck the lines marked GUESS, and then run:\n\n  lockstep test{}{}\n",
                      draft.is_application ? " --dry-run" : "",

@@ -14,7 +14,7 @@
 #include "example_files.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 #include "server_files.hpp"
 #include "worker_files.hpp"
 
@@ -67,7 +67,7 @@ void make_scripts_executable(const std::string& folder, const std::vector<Output
 }
 
 void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
-  terminal.out << fmt::format("{}: {}, and its lockstep.toml\n", reports::printable(folder), file);
+  terminal.out << fmt::format("{}: {}, and its lockstep.toml\n", printable(folder), file);
   if (terminal.quiet) return;
   terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
 }
@@ -76,14 +76,14 @@ void tell(const NewRequest& request, const std::string& folder,
           const std::vector<OutputFile>& files, Terminal& terminal) {
   if (request.what == "example") {
     terminal.out << fmt::format("{}: a ticket shop with a bug, and its lockstep.toml\n",
-                                reports::printable(folder));
+                                printable(folder));
     if (!terminal.quiet)
       terminal.out << fmt::format("\n  cd {}\n  lockstep test --quick\n", shell_path(folder));
     return;
   }
   if (request.what == "server") {
     terminal.out << fmt::format("{}: a lock server for several nodes, and a worker that uses it\n",
-                                reports::printable(folder));
+                                printable(folder));
     if (terminal.quiet) return;
     terminal.out << fmt::format(
         "\n  cd {}\n  lockstep test ./worker.py --service '3x ./server.py' --resource fence-all\n",
@@ -92,14 +92,14 @@ void tell(const NewRequest& request, const std::string& folder,
   }
   if (request.what == "workers") {
     terminal.out << fmt::format("{}: an example worker for each cluster\n",
-                                reports::printable(folder));
+                                printable(folder));
     if (terminal.quiet) return;
     terminal.out << fmt::format("\n  cd {}\n  lockstep test ./etcd_worker.py --service etcd:3\n",
                                 shell_path(folder));
     return;
   }
   if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
-  terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
+  terminal.out << fmt::format("{}: {}, and a test\n", printable(folder),
                               files.front().name);
   if (terminal.quiet) return;
   std::string library = "lib" + files.front().name;
@@ -179,7 +179,7 @@ Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& contex
   }
   context.terminal.out << fmt::format(
       "Wrote {}. Check the lines marked GUESS, and then run: lockstep test --dry-run{}\n",
-      reports::printable(path), folder == "." ? "" : " " + shell_path(path));
+      printable(path), folder == "." ? "" : " " + shell_path(path));
   if (!context.terminal.quiet) context.terminal.out << "\n" << text;
   return ExitCode::met;
 }

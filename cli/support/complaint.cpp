@@ -2,15 +2,15 @@
 
 #include <fmt/core.h>
 
-#include "core/suggest.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/text/suggest.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 constexpr std::size_t widest_excerpt = 160;
 
-bool printable(std::string_view line) {
+bool is_printable(std::string_view line) {
   for (const char c : line) {
     const auto byte = static_cast<unsigned char>(c);
     if ((byte < 0x20 && c != '\t') || byte == 0x7f) return false;
@@ -33,7 +33,7 @@ std::string_view line_of(std::string_view content, std::size_t number) {
 std::string excerpt_of(std::string_view content, const Place& at) {
   if (at.line == 0) return {};
   const std::string_view line = line_of(content, at.line);
-  if (line.empty() || line.size() > widest_excerpt || !printable(line)) return {};
+  if (line.empty() || line.size() > widest_excerpt || !is_printable(line)) return {};
   if (at.column > line.size() + 1) return {};
   std::string mark;
   for (const char c : line.substr(0, at.column - 1)) {
@@ -63,11 +63,11 @@ std::string did_you_mean(std::string_view typed, const std::vector<std::string>&
 }
 
 std::string told(const Complaint& complaint) {
-  std::string text = fmt::format("error: {}\n", reports::printable(complaint.what));
-  if (!complaint.where.empty()) text += fmt::format("  {}\n", reports::printable(complaint.where));
+  std::string text = fmt::format("error: {}\n", printable(complaint.what));
+  if (!complaint.where.empty()) text += fmt::format("  {}\n", printable(complaint.where));
   if (!complaint.excerpt.empty()) text += complaint.excerpt + "\n";
   if (!complaint.advice.empty())
-    text += fmt::format("help: {}\n", reports::printable(complaint.advice));
+    text += fmt::format("help: {}\n", printable(complaint.advice));
   return text;
 }
 

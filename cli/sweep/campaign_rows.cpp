@@ -13,10 +13,10 @@
 #include "cli/build.hpp"
 #include "core/digest.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/injection/named_faults.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/witness_pattern.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -280,7 +280,7 @@ Complaint complaint_of(const CampaignError& error, const std::string& path,
                        const std::string& retry) {
   const bool runs_differ = error.kind == CampaignError::Kind::diverged;
   return {runs_differ ? ExitCode::diverged : ExitCode::bad_file,
-          reports::printable(error.what),
+          printable(error.what),
           path,
           {},
           error.needs_room ? error.advice + ", then " + retry : error.advice};

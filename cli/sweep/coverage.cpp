@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -65,7 +65,7 @@ std::string listed_classes(const std::vector<std::string_view>& summaries) {
   std::vector<std::string> names;
   names.reserve(summaries.size());
   for (const std::string_view summary : summaries) names.emplace_back(class_name_of(summary).name);
-  return reports::listed(names);
+  return listed(names);
 }
 
 /// The kinds of faults that the default set leaves out, and that can affect the lock.
@@ -116,7 +116,7 @@ std::string tested_faults(const DrawOptions& options) {
   if (uses_default_faults(options)) return listed_classes(default_fault_names(options.base).tried);
   std::vector<std::string> sources = options.faults;
   if (!options.base.faults.empty()) sources.emplace_back("the scenario's own");
-  return sources.empty() ? "runs without faults" : reports::listed(sources) + " faults";
+  return sources.empty() ? "runs without faults" : listed(sources) + " faults";
 }
 
 std::string untried_faults(const DrawOptions& options) {

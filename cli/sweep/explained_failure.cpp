@@ -8,8 +8,8 @@
 #include "cli/input/required.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/support/interrupt.hpp"
-#include "reports/diagnosis/severity.hpp"
-#include "reports/wording/plain.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -37,7 +37,7 @@ std::optional<ChosenRun> first_damaging_run(const SweepResult& result) {
   for (const auto& [name, count] : result.properties) {
     if (count.first_seed) violated.push_back(name);
   }
-  const std::string damage = reports::worst_harm(violated);
+  const std::string damage = worst_harm(violated);
   const std::optional<std::uint64_t> seed = count_of(result, damage).first_seed;
   if (!seed) return std::nullopt;
   return ChosenRun{*seed, damage};
@@ -79,7 +79,7 @@ std::optional<ExplainedFailure> explain_failure(const SweepRequest& request, con
     focus_on_required(failure.timed.outcome, sweep.required);
   }
   const std::optional<ChosenRun> damaging = first_damaging_run(sweep.result);
-  if (damaging && reports::worst_harm(reports::violated_by(failure.timed.outcome)).empty()) {
+  if (damaging && worst_harm(violated_by(failure.timed.outcome)).empty()) {
     failure.damaging_seed = damaging->seed;
   }
   return failure;
@@ -95,8 +95,8 @@ std::string describe_explained_run(const ExplainedFailure& failure) {
   const Shrunk& small = failure.shrunk->small;
   std::string text =
       fmt::format("{} case: {} and {} (from seed {}).", small.minimal ? "Minimal" : "Reduced",
-                  reports::counted(static_cast<std::uint64_t>(small.scenario.clients), "client"),
-                  reports::counted(small.scenario.faults.size(), "fault"), failure.seed);
+                  counted(static_cast<std::uint64_t>(small.scenario.clients), "client"),
+                  counted(small.scenario.faults.size(), "fault"), failure.seed);
   const std::vector<Threshold>& thresholds = failure.shrunk->thresholds;
   const auto limit = std::ranges::find(thresholds, small.property, &Threshold::property);
   if (limit != thresholds.end())

@@ -5,14 +5,15 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "checker/damage.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/sweep/coverage.hpp"
 #include "cli/sweep/explained_failure.hpp"
-#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/analysis/odds.hpp"
 #include "harness/assess/experiments/envelope.hpp"
 #include "harness/plug_in.hpp"
@@ -20,7 +21,6 @@
 #include "reports/html/campaign_page.hpp"
 #include "reports/report.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -76,7 +76,7 @@ std::optional<Scenario> scenario_of_failure(const FailureRow& failure, const std
 /// Adds the diagnosis and the timeline of an example run.
 void diagnose_failure(reports::CampaignFailure& failure, const Outcome& outcome,
                       const std::string& name, std::vector<OutputFile>& files) {
-  failure.diagnosis = reports::diagnose(outcome);
+  failure.diagnosis = diagnose(outcome);
   failure.timeline = name + ".html";
   files.push_back({failure.timeline, find_report("timeline")->write(outcome)});
 }
@@ -164,7 +164,7 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
       uses_default_faults(sweep.options)
           ? summary.subject + " with the default faults"
           : fmt::format("{}, {} workload, {}, {} resource", summary.subject, base.workload,
-                        reports::counted(static_cast<std::uint64_t>(base.clients), "client"),
+                        counted(static_cast<std::uint64_t>(base.clients), "client"),
                         alias_of(base.resource));
   summary.required = sweep.required;
   summary.tried = tested_faults(sweep.options);

@@ -8,18 +8,18 @@
 #include <memory>
 
 #include "backends/backend.hpp"
+#include "checker/damage.hpp"
 #include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/progress.hpp"
-#include "core/damage.hpp"
 #include "core/sorting.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/campaign/missing.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "reports/text/answer.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -77,7 +77,7 @@ class Work {
     const std::uint64_t ours = runs_of(job_.shard, job_.runs);
     const auto before = file->count_runs();
     if (!before) return lost(before.error());
-    announce(fmt::format("; {} of them are already in {}", reports::grouped(ours - missing->size()),
+    announce(fmt::format("; {} of them are already in {}", grouped(ours - missing->size()),
                          job_.campaign));
     const auto seed_at = [&](std::uint64_t n) { return job_.options.base.seed + missing->at(n); };
     SweepOptions sweeping = options();
@@ -143,7 +143,7 @@ class Work {
       text += fmt::format(", shard {} of {} ({})", job_.shard.index + 1, job_.shard.count,
                           job_.shard.source);
     }
-    terminal_.err << reports::printable(text + more) << "\n" << std::flush;
+    terminal_.err << printable(text + more) << "\n" << std::flush;
   }
 
   bool end(const SweepResult& so_far, Progress& progress) {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/sorting.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/campaign/rows.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -22,7 +22,7 @@ std::string rough(Duration length) {
   if (seconds < 100) return fmt::format("{} s", seconds);
   if (seconds < 6000) return fmt::format("{} min {} s", seconds / 60, seconds % 60);
   if (seconds < 360'000) return fmt::format("{} h {} min", seconds / 3600, seconds % 3600 / 60);
-  return fmt::format("{} days", reports::grouped(static_cast<std::uint64_t>(seconds / 86'400)));
+  return fmt::format("{} days", grouped(static_cast<std::uint64_t>(seconds / 86'400)));
 }
 
 std::string violations_so_far(const SweepResult& so_far) {
@@ -35,7 +35,7 @@ std::string violations_so_far(const SweepResult& so_far) {
   std::string text;
   for (std::size_t i = 0; i < std::min(kinds.size(), most_kinds); ++i) {
     text += fmt::format("{}{} {}", i == 0 ? "" : ", ", kinds[i].second,
-                        reports::grouped(kinds[i].first));
+                        grouped(kinds[i].first));
   }
   if (kinds.size() > most_kinds) text += fmt::format(" and {} more", kinds.size() - most_kinds);
   return text;
@@ -81,15 +81,15 @@ void Progress::show(const std::string& text) {
 
 std::string Progress::line(const SweepResult& so_far, const ProgressGoal& goal, Duration passed) {
   const std::uint64_t done = goal.before + so_far.runs;
-  std::string text = reports::grouped(done);
-  if (goal.runs < without_end) text += " of " + reports::grouped(goal.runs);
+  std::string text = grouped(done);
+  if (goal.runs < without_end) text += " of " + grouped(goal.runs);
   text += " runs";
   if (passed >= 1ms) {
     const auto ms = static_cast<std::uint64_t>(passed / 1ms);
-    text += fmt::format(", {} runs/s", reports::grouped(so_far.runs * 1000 / ms));
+    text += fmt::format(", {} runs/s", grouped(so_far.runs * 1000 / ms));
   }
   text += fmt::format(", {} simulated, {}", rough(so_far.simulated), violations_so_far(so_far));
-  if (so_far.states > 0) text += fmt::format(", {} states", reports::grouped(so_far.states));
+  if (so_far.states > 0) text += fmt::format(", {} states", grouped(so_far.states));
   if (const auto rest = time_left(so_far, goal, passed))
     text += fmt::format(", {} left", rough(*rest));
   return text;

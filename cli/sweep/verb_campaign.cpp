@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checker/damage.hpp"
 #include "cli/assess/merge_tests.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/folder.hpp"
@@ -11,24 +12,21 @@
 #include "cli/sweep/files.hpp"
 #include "cli/sweep/verdict.hpp"
 #include "cli/verbs.hpp"
-#include "core/damage.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/campaign/merge.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/shrink.hpp"
 #include "reports/text/sweep_text.hpp"
 #include "reports/text/text.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
-using reports::counted;
-using reports::grouped;
 
 struct Content {
   CampaignHead head;
@@ -98,7 +96,7 @@ std::string what_ran(const CampaignHead& head) {
   text += fmt::format("; {} strategy", draw->strategy);
   if (draw->faults.empty()) return text;
   if (draw->faults.front() == default_faults_name) return text + "; default faults";
-  return text + fmt::format("; faults: {}, one every {}", reports::listed(draw->faults),
+  return text + fmt::format("; faults: {}, one every {}", listed(draw->faults),
                             draw->fault_every);
 }
 
@@ -117,7 +115,7 @@ std::string runs_told(const Content& content) {
 std::string size_of(std::int64_t clients, std::int64_t faults, Duration duration) {
   return fmt::format("{}, {}, {}", counted(static_cast<std::uint64_t>(clients), "client"),
                      counted(static_cast<std::uint64_t>(faults), "fault"),
-                     reports::brief(duration));
+                     brief(duration));
 }
 
 ShrunkRow row_of(const FailureRow& failure, const Shrunk& small) {
@@ -157,7 +155,7 @@ Checked<bool> shrink_failures(const std::string& path, const Content& content, T
     if (terminal.quiet) continue;
     terminal.err << fmt::format("shrunk to {}: {}\n",
                                 size_of(row.clients, row.faults, row.duration),
-                                reports::printable(row.pattern))
+                                printable(row.pattern))
                  << std::flush;
   }
   return true;
@@ -171,11 +169,11 @@ void tell_failure(const FailureRow& failure, const ShrunkRow* shrunk, ResourcePo
   const std::string title =
       is_error ? "an error stopped the run" : reports::describe_violation(failure.property);
   terminal.out << fmt::format("  {}{}\n    in {}; smallest case: seed {}, {}\n",
-                              terminal.paint(reports::printable(title), Status::violated),
+                              terminal.paint(printable(title), Status::violated),
                               excused ? " (not guaranteed)" : "", counted(failure.runs, "run"),
                               failure.seed,
                               size_of(failure.clients, failure.faults, failure.duration));
-  terminal.out << "    pattern: " << reports::printable(failure.pattern) << "\n";
+  terminal.out << "    pattern: " << printable(failure.pattern) << "\n";
   if (shrunk == nullptr) return;
   terminal.out << fmt::format("    shrunk to {}{}\n",
                               size_of(shrunk->clients, shrunk->faults, shrunk->duration),
@@ -194,7 +192,7 @@ void tell_property(const reports::SweepProperty& one, const reports::SweepSummar
     text += " (not guaranteed)";
   }
   if (!violated && one.not_tested > 0) text += "; not tested in " + grouped(one.not_tested);
-  terminal.out << fmt::format("  {}  {:<20} {}\n", label, reports::printable(one.property),
+  terminal.out << fmt::format("  {}  {:<20} {}\n", label, printable(one.property),
                               result == CheckResult::not_tested ? not_tested_text(one) : text);
 }
 
@@ -235,8 +233,8 @@ void tell_result(const WholeResult& result, Terminal& terminal) {
 void tell(const Content& content, const WholeResult& result, const std::string& path,
           const std::string& kept_in, const VerbContext& context) {
   Terminal& terminal = context.terminal;
-  terminal.out << terminal.paint(reports::printable(what_ran(content.head)), "1") << "\n";
-  terminal.out << runs_told(content) << "\nbuild " << reports::printable(content.head.build)
+  terminal.out << terminal.paint(printable(what_ran(content.head)), "1") << "\n";
+  terminal.out << runs_told(content) << "\nbuild " << printable(content.head.build)
                << "\n\n";
   const FinishedSweep sweep = sweep_of(content);
   const reports::SweepSummary summary = summary_of(sweep);
@@ -245,7 +243,7 @@ void tell(const Content& content, const WholeResult& result, const std::string& 
   const std::vector<std::string> doubts = reports::doubts(summary);
   if (!doubts.empty()) terminal.out << "\n";
   for (const std::string& doubt : doubts)
-    terminal.out << "warning: " << reports::printable(doubt) << "\n";
+    terminal.out << "warning: " << printable(doubt) << "\n";
   terminal.out << fmt::format("\n{}\n", counted_failures(content, result));
   for (const FailureRow& failure : content.failures) {
     tell_failure(failure, content.shrunk_of(failure), sweep.options.base.resource, terminal);
@@ -323,7 +321,7 @@ Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext cont
     if (const auto kept = write_output(request.output, files, context.terminal); !kept)
       return complain(kept.error());
     if (!context.terminal.quiet)
-      context.terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      context.terminal.err << "saved to " << printable(request.output) << "\n";
   }
   const WholeResult result = result_of_campaign(*content);
   if (context.json) {
@@ -352,7 +350,7 @@ Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context) 
     context.terminal.out << json.text() << "\n";
     return result.code;
   }
-  context.terminal.out << fmt::format("{} contains {} and {}\n", reports::printable(request.out),
+  context.terminal.out << fmt::format("{} contains {} and {}\n", printable(request.out),
                                       of_planned(merged->runs, merged->planned),
                                       counted_failures(*content, result));
   tell_result(result, context.terminal);

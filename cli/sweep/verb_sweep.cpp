@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "backends/backend.hpp"
+#include "checker/damage.hpp"
 #include "cli/check/output.hpp"
 #include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
@@ -19,15 +20,14 @@
 #include "cli/sweep/see_again.hpp"
 #include "cli/sweep/verdict.hpp"
 #include "cli/verbs.hpp"
-#include "core/damage.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/analysis/odds.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/sweep.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/text/sweep_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -127,7 +127,7 @@ void print_sweep(const SweepRequest& request, const FinishedSweep& sweep,
   reports::SweepNotes notes{.next = next_steps(sweep),
                             .digest = fmt::format("{:016x}", sweep.result.digest)};
   if (failure && (request.verbose || reports::answer_of(summary) != reports::Answer::pass)) {
-    notes.diagnosis = reports::diagnose(failure->timed.outcome);
+    notes.diagnosis = diagnose(failure->timed.outcome);
     notes.explained_run = describe_explained_run(*failure);
     if (failure->shrunk) notes.appendix = tell(*failure->shrunk);
     text.reproduce = SeeAgain(request, sweep, context).first();
@@ -223,7 +223,7 @@ Checked<ExitCode> sweep_seeds(const SweepRequest& asked, VerbContext context) {
     const Checked<void> ok = keep(request, *finished, failure, *exported, terminal);
     if (!ok) return complain(ok.error());
     if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+      terminal.err << "saved to " << printable(request.output) << "\n";
     }
   }
   const auto told = tell_machines(suite, request.junit, terminal);

@@ -2,10 +2,10 @@
 
 #include <fmt/core.h>
 
+#include "checker/damage.hpp"
 #include "cli/input/required.hpp"
 #include "cli/sweep/files.hpp"
-#include "core/damage.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -13,11 +13,11 @@ namespace {
 /// Why nothing is known of a property that no run violated; empty: the runs tell.
 std::string open_because(const FinishedSweep& sweep) {
   const SweepResult& result = sweep.result;
-  const std::string runs = reports::counted(result.runs, "run");
+  const std::string runs = counted(result.runs, "run");
   if (result.interrupted) return "interrupted after " + runs;
   if (result.diverged > 0) return "runs of this sweep cannot be reproduced";
   if (const std::string why = untested(sweep); !why.empty()) return why;
-  if (result.given_up > 0) return reports::counted(result.given_up, "run") + " gave up";
+  if (result.given_up > 0) return counted(result.given_up, "run") + " gave up";
   return {};
 }
 
@@ -38,7 +38,7 @@ void add_broken_runs(const SweepResult& result, reports::CheckSuite& suite) {
 }
 
 std::string violated_in(std::uint64_t count, std::uint64_t runs) {
-  return fmt::format("violated in {} of {}", count, reports::counted(runs, "run"));
+  return fmt::format("violated in {} of {}", count, counted(runs, "run"));
 }
 
 /// The same result as on the terminal, as if the lock did not guarantee the property.
@@ -54,7 +54,7 @@ reports::CheckCase case_of(const reports::SweepProperty& property,
     one.undecided = true;
     one.remark = !open.empty() ? open
                                : fmt::format("unknown in {} of {}", property.inconclusive(),
-                                             reports::counted(summary.runs, "run"));
+                                             counted(summary.runs, "run"));
   } else if (one.otherwise == CheckResult::metric) {
     one.remark = "measured in each run, not checked";
   }

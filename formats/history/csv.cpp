@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <optional>
 
-#include "core/suggest.hpp"
 #include "formats/history/edn.hpp"
 #include "formats/history/op_field.hpp"
 #include "formats/syntax/edn.hpp"
 #include "formats/syntax/table_rows.hpp"
 #include "formats/syntax/text_lines.hpp"
+#include "formats/text/suggest.hpp"
 #include "formats/text/unicode.hpp"
 
 namespace lockstep {

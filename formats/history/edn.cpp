@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "core/suggest.hpp"
 #include "formats/history/independent_keys.hpp"
+#include "formats/text/suggest.hpp"
 #include "formats/text/utf8.hpp"
 #include "formats/time/timestamp.hpp"
 

@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "core/suggest.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/lenient_json.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep {
 namespace {

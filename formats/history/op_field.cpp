@@ -5,9 +5,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "core/suggest.hpp"
 #include "formats/history/edn.hpp"
 #include "formats/history/op_words.hpp"
+#include "formats/text/suggest.hpp"
 #include "formats/text/unicode.hpp"
 #include "formats/time/timestamp.hpp"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <stdexcept>
 
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 #include "formats/syntax/toml_depth.hpp"
 #include "log_format_files.hpp"
 

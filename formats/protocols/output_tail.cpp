@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/cut.hpp"
-#include "core/last_words.hpp"
+#include "formats/text/last_words.hpp"
 
 namespace lockstep::protocols {
 namespace {

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 #include "formats_embedded.hpp"
 
 namespace lockstep {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <sstream>
 
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,10 +7,10 @@
 #include <optional>
 
 #include "core/resource_alias.hpp"
-#include "core/suggest.hpp"
-#include "core/toml.hpp"
 #include "formats/scenario/fields.hpp"
+#include "formats/syntax/toml.hpp"
 #include "formats/syntax/toml_depth.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,4 +1,4 @@
 // Compiles the implementation of toml++ once. Other files see only its declarations.
 #define TOML_IMPLEMENTATION
 
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"

@@ -15,7 +15,7 @@ bool needs_no_quotes(char c) {
          std::string_view("-_./=,:+@%").find(c) != std::string_view::npos;
 }
 
-/// False for text that reports::printable would change, which would also change the argument.
+/// False for text that printable would change, which would also change the argument.
 bool can_be_shown(std::string_view word) {
   if (valid_utf8(word) != word) return false;
   while (!word.empty()) {

@@ -9,17 +9,17 @@
 #include <vector>
 
 #include "backends/backend.hpp"
-#include "core/fault_name.hpp"
 #include "core/program_settings.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/reason.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/contained.hpp"
 #include "harness/directed/fresh_runs.hpp"
 #include "harness/directed/remembered_runs.hpp"
 #include "harness/directed/window_search.hpp"
+#include "harness/fault_name.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/reason.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -32,20 +32,20 @@ constexpr std::string_view fenced_redis_lock = "redis-fence-atomic";
 
 /// Compares `other` with the failing run. The explained property counts as prevented if its failure
 /// does not recur, even if `other` violates it in another way. Returns nothing if that is unknown.
-std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports::Failure& failure,
+std::optional<Counterfactual> compare_runs(const Outcome& outcome, const Failure& failure,
                                            const Outcome& other) {
   if (!other.failure.empty() || !other.diverged.empty()) return std::nullopt;
   const auto is_open = [&](const std::string& property) {
     const auto verdict = std::ranges::find(other.verdicts, property, &Verdict::property);
     return !other.gave_up.empty() || (verdict != other.verdicts.end() && is_inconclusive(*verdict));
   };
-  const bool recurs = reports::recurs_in(failure, other);
+  const bool recurs = recurs_in(failure, other);
   if (!recurs && is_open(failure.property)) return std::nullopt;
-  Counterfactual result{.change = {}, .violated = reports::violated_by(other)};
+  Counterfactual result{.change = {}, .violated = violated_by(other)};
   result.events = other.record.events;
   if (recurs && failure.error != nullptr) result.violated.push_back(failure.property);
   if (!recurs) result.prevented.push_back(failure.property);
-  for (const std::string& property : reports::violated_by(outcome)) {
+  for (const std::string& property : violated_by(outcome)) {
     const bool remains = std::ranges::count(result.violated, property) > 0 || is_open(property);
     if (property != failure.property && !remains) result.prevented.push_back(property);
   }
@@ -54,18 +54,18 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports
 
 class FaultReduction {
  public:
-  FaultReduction(const Outcome& outcome, const reports::Failure& failure,
+  FaultReduction(const Outcome& outcome, const Failure& failure,
                  directed::Experiments& runs)
       : outcome_(outcome),
         failure_(failure),
         runs_(runs),
-        most_runs_(reports::uses_real_programs(outcome.scenario) ? most_runs_of_programs
+        most_runs_(uses_real_programs(outcome.scenario) ? most_runs_of_programs
                                                                  : most_runs_of_models) {
     for (const FaultSpan& span : outcome.record.faults) {
       if (span.from <= failure.to) kept_.insert(span.fault);
       if (span.from <= failure.to && span.to >= failure.from) concurrent_.insert(span.fault);
     }
-    const Source decisive = reports::find_reason(outcome, failure).decisive;
+    const Source decisive = find_reason(outcome, failure).decisive;
     if (decisive.of == Source::Of::fault) suspect_ = {outcome.record.faults[decisive.index].fault};
   }
 
@@ -101,7 +101,7 @@ class FaultReduction {
     if (kept_.size() == outcome_.scenario.faults.size()) return false;
     Scenario scenario = outcome_.scenario;
     scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(fault));
-    return reports::recurs_as_early_in(failure_, runs_.run_one(scenario));
+    return recurs_as_early_in(failure_, runs_.run_one(scenario));
   }
 
   FaultSet all_but(std::size_t fault) const {
@@ -122,7 +122,7 @@ class FaultReduction {
   void record(std::size_t fault, Counterfactual result) {
     const auto span = std::ranges::find(outcome_.record.faults, fault, &FaultSpan::fault);
     result.left_out_fault = span->fault;
-    result.left_out = reports::fault_label(outcome_, *span);
+    result.left_out = fault_label(outcome_, *span);
     result.change = "without \"" + result.left_out + "\"";
     found_.push_back(std::move(result));
   }
@@ -149,7 +149,7 @@ class FaultReduction {
   }
 
   const Outcome& outcome_;
-  const reports::Failure& failure_;
+  const Failure& failure_;
   directed::Experiments& runs_;
   std::size_t most_runs_;
   FaultSet kept_;
@@ -186,7 +186,7 @@ std::string lease_flag_of(const Scenario& scenario) {
 }
 
 /// Tests the fixed setup, with the user's options if they are known.
-std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+std::string command_for(const Outcome& outcome, const Diagnosis& diagnosis,
                         const Scenario& fixed, const CommandWithLock& again) {
   const std::string_view resource =
       fixed.resource == ResourcePolicy::fence_all ? "fence-all" : "same-store";
@@ -202,7 +202,7 @@ std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagno
 }
 
 /// The closest setup in which the resource rejects a stale holder.
-std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+std::optional<KnownFix> fencing_for(const Outcome& outcome, const Diagnosis& diagnosis,
                                     const CommandWithLock& again) {
   const Record& record = outcome.record;
   const bool has_tokens =
@@ -224,13 +224,13 @@ std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagn
 
 /// A lock that a connection holds ends with its server, whatever the server writes to disk. Data in
 /// the same store is safe from that.
-std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+std::optional<KnownFix> same_store_for(const Outcome& outcome, const Diagnosis& diagnosis,
                                        const CommandWithLock& again) {
   const Scenario& original = outcome.scenario;
   const Claims& claims = outcome.record.claims;
   if (!claims.held_by_connection || !claims.guarded_store) return std::nullopt;
-  if (diagnosis.assumption != reports::Assumption::survives_restart ||
-      diagnosis.severity != reports::Severity::harm ||
+  if (diagnosis.assumption != Assumption::survives_restart ||
+      diagnosis.severity != Severity::harm ||
       original.resource == ResourcePolicy::same_store) {
     return std::nullopt;
   }
@@ -249,7 +249,7 @@ std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Di
 void find_needed_faults(Outcome& outcome) {
   directed::FreshRuns fresh([](const Scenario& scenario) {
     // The failing run has shown that real programs are deterministic, so these run only once.
-    return reports::uses_real_programs(scenario) ? run(scenario) : watched_run(scenario);
+    return uses_real_programs(scenario) ? run(scenario) : watched_run(scenario);
   });
   directed::RememberedRuns runs(fresh);
   find_needed_faults(outcome, runs);
@@ -257,18 +257,18 @@ void find_needed_faults(Outcome& outcome) {
 
 void find_needed_faults(Outcome& outcome, directed::Experiments& runs) {
   outcome.counterfactuals.clear();
-  const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
+  const std::optional<Failure> failure = failure_to_explain(outcome);
   if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, runs).reduce();
   directed::test_cause(outcome, runs);
 }
 
 void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
                const CommandWithLock& again) {
-  const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
-  const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  const std::optional<Failure> failure = failure_to_explain(outcome);
+  const std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!failure || !diagnosis) return;
   const bool needs_fencing =
-      diagnosis->fix.is_fencing && diagnosis->severity == reports::Severity::harm;
+      diagnosis->fix.is_fencing && diagnosis->severity == Severity::harm;
   std::optional<KnownFix> fix = known;
   if (!fix) fix = same_store_for(outcome, *diagnosis, again);
   const bool must_reject = !fix;

@@ -1,6 +1,6 @@
 #pragma once
 // Repeats a failing run with one thing changed, to find the faults that it needs and to verify a
-// fix. reports::diagnose() reads the results from Outcome::counterfactuals.
+// fix. diagnose() reads the results from Outcome::counterfactuals.
 
 #include <functional>
 #include <optional>

@@ -8,9 +8,9 @@
 #include "backends/backend.hpp"
 #include "core/random.hpp"
 #include "core/sorting.hpp"
+#include "findings/diagnosis/story.hpp"
 #include "harness/contained.hpp"
 #include "harness/search/witness_pattern.hpp"
-#include "reports/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {
@@ -29,7 +29,7 @@ std::string service_of(const Scenario& scenario, const ServiceEvent& event) {
 
 std::string told(const Outcome& outcome, const ServiceEvent& event) {
   const Record& record = outcome.record;
-  const std::string whose = event.holder >= 0 ? reports::client_name(record, event.holder) : "?";
+  const std::string whose = event.holder >= 0 ? client_name(record, event.holder) : "?";
   return fmt::format("{}: {} for {}: {}", service_of(outcome.scenario, event), event.lock, whose,
                      name_of(event.change));
 }
@@ -46,7 +46,7 @@ std::vector<Event> events_before(const Outcome& outcome, WorldTime violated_at) 
     if (fault.to != never) add(fault.to, "end of fault: " + fault.text);
   }
   for (const Belief& belief : record.beliefs) {
-    const std::string client = reports::client_name(record, belief.process);
+    const std::string client = client_name(record, belief.process);
     add(belief.from, fmt::format("{} thinks it holds {}", client, belief.lock));
     if (belief.to != never)
       add(belief.to, fmt::format("{} no longer thinks it holds {}", client, belief.lock));
@@ -54,7 +54,7 @@ std::vector<Event> events_before(const Outcome& outcome, WorldTime violated_at) 
   for (const ServiceEvent& event : record.service) add(event.at, told(outcome, event));
   for (const ResourceEvent& event : record.resource) {
     const char* what = event.access.write ? "writes" : "reads";
-    add(event.at, fmt::format("{} {}", reports::client_name(record, event.process), what));
+    add(event.at, fmt::format("{} {}", client_name(record, event.process), what));
   }
   sort_stably_by(events, &Event::at);
   const auto twice = std::ranges::unique(events, {}, &Event::at);

@@ -12,11 +12,11 @@
 #include "core/cut.hpp"
 #include "core/events.hpp"
 #include "core/order.hpp"
-#include "core/secret_fields.hpp"
 #include "core/sorting.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "formats/protocols/secret_fields.hpp"
 #include "harness/analysis/printed_stacks.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 
 namespace lockstep {
 namespace {
@@ -108,10 +108,10 @@ WantedStack sender_of(const Event& event) {
   return {event.index, event.client, event.sender.thread, event.sent};
 }
 
-std::vector<WantedStack> senders_of(const std::vector<reports::StoryStep>& steps,
+std::vector<WantedStack> senders_of(const std::vector<StoryStep>& steps,
                                     const Outcome& outcome) {
   std::vector<WantedStack> senders;
-  for (const reports::StoryStep& step : steps) {
+  for (const StoryStep& step : steps) {
     if (step.detail.event) {
       senders.push_back(sender_of(outcome.record.events->events[*step.detail.event]));
     } else if (const std::optional<std::size_t> message = step.detail.message) {
@@ -170,7 +170,7 @@ void read_stacks_of(std::vector<WantedStack> senders, std::size_t dumps, Outcome
 
 /// The failing run may never get to the end of the window. The statements in between show which
 /// frames are only helpers.
-void read_stacks_of_window(const reports::Diagnosis& diagnosis, Outcome& outcome,
+void read_stacks_of_window(const Diagnosis& diagnosis, Outcome& outcome,
                            const Bounds& bounds) {
   const auto is_readable = [](const auto& one) {
     return !one.second.frames.empty() || !one.second.runtime.empty();
@@ -193,10 +193,10 @@ void read_stacks_of_window(const reports::Diagnosis& diagnosis, Outcome& outcome
 void find_source_lines(Outcome& outcome, const Bounds& bounds) {
   constexpr std::size_t dumps = 3;
   if (!outcome.record.events) return;
-  std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!diagnosis) return;
-  std::vector<reports::StoryStep>& steps = diagnosis->steps;
-  sort_stably_by(steps, [](const reports::StoryStep& step) {
+  std::vector<StoryStep>& steps = diagnosis->steps;
+  sort_stably_by(steps, [](const StoryStep& step) {
     const int rank = step.detail.code_rank;
     return std::tuple(rank == 0, rank, -static_cast<int>(step.importance));
   });
@@ -204,7 +204,7 @@ void find_source_lines(Outcome& outcome, const Bounds& bounds) {
                  bounds);
   read_stacks_of_window(*diagnosis, outcome, bounds);
   const auto silence =
-      std::ranges::find(steps, reports::StepFlag::silence, &reports::StoryStep::flag);
+      std::ranges::find(steps, StepFlag::silence, &StoryStep::flag);
   if (silence == steps.end()) return;
   add_waiting_stacks(outcome, silence->who, bounds);
   for (CallStack& stack : outcome.waiting_stacks) add_source_text(stack);

@@ -7,9 +7,9 @@
 #include <iterator>
 
 #include "backends/backend.hpp"
-#include "core/fault_name.hpp"
 #include "core/resource_alias.hpp"
 #include "harness/contained.hpp"
+#include "harness/fault_name.hpp"
 #include "harness/search/witness_pattern.hpp"
 #include "harness/shrink/shrinking.hpp"
 

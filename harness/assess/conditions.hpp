@@ -1,10 +1,10 @@
 #pragma once
-// The forms in which `lockstep test` tries each fault of core/fault_table.hpp.
+// The forms in which `lockstep test` tries each fault of findings/fault_table.hpp.
 
 #include <cstdint>
 #include <string_view>
 
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 
 namespace lockstep {
 struct ClusterRecipe;

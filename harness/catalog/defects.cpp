@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
-#include "core/toml.hpp"
 #include "defects_embedded.hpp"
+#include "formats/syntax/toml.hpp"
 
 namespace lockstep {
 namespace {

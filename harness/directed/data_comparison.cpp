@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "core/cut.hpp"
-#include "core/secret_fields.hpp"
 #include "core/sorting.hpp"
+#include "formats/protocols/secret_fields.hpp"
 
 namespace lockstep::directed {
 namespace {

@@ -9,8 +9,8 @@
 #include "core/point.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
+#include "findings/diagnosis/cause/dependencies.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -24,15 +24,15 @@ class InterleavingFinder {
   InterleavingFinder(const Outcome& serial, const DataNames& damaged)
       : log_(*serial.record.events),
         order_(order_in(serial.scenario)),
-        units_(reports::units_of(serial.record)),
+        units_(units_of(serial.record)),
         nodes_(node_names(serial.scenario).clients),
         damaged_(damaged) {
     DataNames written;
-    for (const reports::Unit& unit : units_) {
-      for (const reports::Touch& write : unit.writes) written.insert(data_name_of(write));
+    for (const Unit& unit : units_) {
+      for (const Touch& write : unit.writes) written.insert(data_name_of(write));
     }
     by_position_.resize(log_.units->units.size());
-    for (const reports::Unit& unit : units_) {
+    for (const Unit& unit : units_) {
       if (unit.position) by_position_[*unit.position] = &unit;
     }
     std::map<DataNames, std::size_t> numbers;
@@ -59,10 +59,10 @@ class InterleavingFinder {
   DataNames kind_of(std::size_t position, const DataNames& written) const {
     const OrderedUnit& ordered = order_.units[position];
     DataNames kind{ordered.is_job() ? ordered.node : std::to_string(ordered.load)};
-    const reports::Unit* const unit = by_position_[position];
+    const Unit* const unit = by_position_[position];
     if (unit == nullptr) return kind;
     for (const auto* touches : {&unit->reads, &unit->writes}) {
-      for (const reports::Touch& touch : *touches) {
+      for (const Touch& touch : *touches) {
         if (!touch.is_locking && written.contains(data_name_of(touch)))
           kind.insert(without_ids(touch.event->shape));
       }
@@ -72,16 +72,16 @@ class InterleavingFinder {
 
   /// The accesses of the first unit to data that the second one uses too. A third unit may decide
   /// which rows those are.
-  std::set<const reports::Touch*> shared_touches(std::size_t a, std::size_t b,
+  std::set<const Touch*> shared_touches(std::size_t a, std::size_t b,
                                                  bool in_any_row = false) const {
-    const reports::Unit* const first = by_position_[a];
-    const reports::Unit* const second = by_position_[b];
-    std::set<const reports::Touch*> touches;
+    const Unit* const first = by_position_[a];
+    const Unit* const second = by_position_[b];
+    std::set<const Touch*> touches;
     if (first == nullptr || second == nullptr) return touches;
-    const auto add = [&](const std::vector<reports::Touch>& own,
-                         const std::vector<reports::Touch>& others) {
-      for (const reports::Touch& touch : own) {
-        const auto meets = [&](const reports::Touch& other) {
+    const auto add = [&](const std::vector<Touch>& own,
+                         const std::vector<Touch>& others) {
+      for (const Touch& touch : own) {
+        const auto meets = [&](const Touch& other) {
           return in_any_row ? touch.object() == other.object() : may_meet(touch, other);
         };
         if (!touch.is_locking && std::ranges::any_of(others, meets)) touches.insert(&touch);
@@ -120,7 +120,7 @@ class InterleavingFinder {
                                            order_.units[b].id, a < b ? 1U : 0U}] > most_alike_pairs)
       return;
     DataNames shared;
-    for (const reports::Touch* touch : shared_touches(a, b))
+    for (const Touch* touch : shared_touches(a, b))
       shared.insert(touch->event->name + data_name_of(*touch));
     const bool has_same_id = order_.units[a].id == order_.units[b].id;
     if (!seen_.emplace(kinds_[a], kinds_[b], shared, a < b, has_same_id).second) return;
@@ -175,10 +175,10 @@ class InterleavingFinder {
     std::set<WorldTime> shared;
     std::set<WorldTime> damaged;
     for (const std::size_t rival : std::span(chosen).subspan(1)) {
-      for (const reports::Touch* touch : shared_touches(chosen.front(), rival, chosen.size() > 2)) {
+      for (const Touch* touch : shared_touches(chosen.front(), rival, chosen.size() > 2)) {
         // A write takes its ID and its locks before its commit.
         const auto times = {touch->at,
-                            chosen.size() > 2 ? reports::time_of(*touch->event) : touch->at};
+                            chosen.size() > 2 ? time_of(*touch->event) : touch->at};
         shared.insert(times);
         if (damaged_.contains(data_name_of(*touch))) damaged.insert(times);
       }
@@ -188,8 +188,8 @@ class InterleavingFinder {
     const std::set<std::size_t> best = stops_between(damaged, visits);
     const std::set<std::size_t> good = stops_between(shared, visits);
     const auto changes_damaged = [&](std::size_t position) {
-      const reports::Unit* const unit = by_position_[position];
-      return unit != nullptr && std::ranges::any_of(unit->writes, [&](const reports::Touch& one) {
+      const Unit* const unit = by_position_[position];
+      return unit != nullptr && std::ranges::any_of(unit->writes, [&](const Touch& one) {
                return damaged_.contains(data_name_of(one));
              });
     };
@@ -219,10 +219,10 @@ class InterleavingFinder {
 
   const EventLog& log_;
   const Order order_;
-  const std::vector<reports::Unit> units_;
+  const std::vector<Unit> units_;
   const std::vector<std::string> nodes_;
   const DataNames& damaged_;
-  std::vector<const reports::Unit*> by_position_;  // null for a unit that sent nothing
+  std::vector<const Unit*> by_position_;  // null for a unit that sent nothing
   std::vector<std::size_t> kinds_;
   std::map<std::array<std::size_t, 5>, int> examined_;
   std::set<std::tuple<std::size_t, std::size_t, DataNames, bool, bool>> seen_;

@@ -7,9 +7,9 @@
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
+#include "findings/diagnosis/cause/units.hpp"
 #include "harness/directed/interleavings.hpp"
 #include "harness/directed/remembered_runs.hpp"
-#include "reports/diagnosis/cause/units.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -204,7 +204,7 @@ class LoadShrinker {
   std::optional<Scenario> race(bool has_faults, Experiments& runs, Duration rival_lead = {}) const {
     const Scenario setup = has_faults ? setup_with_faults_at_stop() : setup_;
     std::vector<Interleaving> all = interleavings_of(runs.run_one(with_order(setup_, serial_)),
-                                                     reports::damaged_objects(busy_));
+                                                     damaged_objects(busy_));
     for (Interleaving& one : all) one.order.rival_lead = rival_lead;
     const auto is_elsewhere = [&](const Interleaving& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||

@@ -7,7 +7,7 @@
 #include <utility>
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
-#include "reports/diagnosis/cause/units.hpp"
+#include "findings/diagnosis/cause/units.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -50,7 +50,7 @@ std::map<std::string, std::string> loops_in(const Record& record) {
   if (!record.events) return {};
   const EventLog& log = *record.events;
   std::set<std::size_t> first_events;
-  for (const reports::Unit& unit : reports::units_of(record))
+  for (const Unit& unit : units_of(record))
     first_events.insert(unit.events.front()->index);
   std::map<std::string, std::map<std::string, int>> counts;
   for (const PointVisit& visit : log.visits) {

@@ -11,11 +11,11 @@
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
+#include "findings/diagnosis/cause/dependencies.hpp"
+#include "findings/diagnosis/cause/units.hpp"
+#include "findings/diagnosis/failure.hpp"
 #include "harness/directed/expected_data.hpp"
 #include "harness/directed/remembered_runs.hpp"
-#include "reports/diagnosis/cause/dependencies.hpp"
-#include "reports/diagnosis/cause/units.hpp"
-#include "reports/diagnosis/failure.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -62,7 +62,7 @@ bool has_no_opening(const Experiment& experiment, const Outcome& failed, const O
       const Event& other = failed.record.events->events[index];
       return !other.is_understood || !other.is_observed ||
              std::ranges::any_of(other.accesses, [&](const DataAccess& one) {
-               return reports::may_meet({&event, &access}, {&other, &one});
+               return may_meet({&event, &access}, {&other, &one});
              });
     });
   };
@@ -100,9 +100,9 @@ std::vector<std::size_t> visits_around(const Outcome& outcome, std::size_t visit
     if (std::ranges::count(unit.visits, visit) > 0) return unit.visits;
   }
   const EventLog& log = *outcome.record.events;
-  const std::vector<reports::Unit> units = reports::units_of(outcome.record);
+  const std::vector<Unit> units = units_of(outcome.record);
   const std::optional<std::size_t> own = log.visits[visit].event;
-  const reports::Unit* const unit = own ? unit_with(units, log.events[*own]) : nullptr;
+  const Unit* const unit = own ? unit_with(units, log.events[*own]) : nullptr;
   std::vector<std::size_t> visits;
   for (std::size_t i = 0; unit != nullptr && i < log.visits.size(); ++i) {
     const std::optional<std::size_t> event = log.visits[i].event;
@@ -187,7 +187,7 @@ std::vector<DataDifference> differences_from(const Outcome& control, const Outco
                    {0, period_of(control), period_of(again)})
           .differences(all.changes_in(actual.data), period_of(failed))
           .value_or(std::vector<DataDifference>());
-  const std::set<std::string> damaged = reports::damaged_objects(failed);
+  const std::set<std::string> damaged = damaged_objects(failed);
   sort_stably_by(found, [&](const DataDifference& one) {
     const std::string name = without_ids(one.object);
     return !damaged.contains(name) && !damaged.contains(name + "-?");  // a stub's node
@@ -275,7 +275,7 @@ std::optional<Experiment> find_window(const Outcome& failed, const DamageCheck& 
 }
 
 void test_cause(Outcome& outcome, Experiments& runs) {
-  const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
+  const std::optional<Failure> failure = failure_to_explain(outcome);
   if (!failure || failure->property != "invariants" || !outcome.record.events ||
       !outcome.record.cluster.groups.empty())
     return;

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 #include "harness/draw.hpp"
 
 namespace lockstep {

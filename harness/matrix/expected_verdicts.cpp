@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "core/sorting.hpp"
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness_embedded.hpp"
 

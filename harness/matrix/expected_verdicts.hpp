@@ -24,7 +24,7 @@ struct Correction {
 struct Explained {
   std::string fault;  // code of a fault class; empty: the lock does not break
   std::uint64_t seed = 0;
-  std::string assumption;  // reports/diagnosis/assumption.hpp
+  std::string assumption;  // findings/diagnosis/assumption.hpp
   std::string decisive;    // what sort of event broke it: "expired", "gc-pause", ...
 };
 

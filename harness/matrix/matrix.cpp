@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/sweep.hpp"
-#include "reports/diagnosis/severity.hpp"
 
 namespace lockstep {
 namespace {
@@ -99,7 +99,7 @@ std::optional<std::uint64_t> seed_of_damage(const SweepResult& result) {
   for (const auto& [name, count] : result.properties) {
     if (count.first_seed) violated.push_back(name);
   }
-  return count_of(result, reports::worst_harm(violated)).first_seed;
+  return count_of(result, worst_harm(violated)).first_seed;
 }
 
 /// The search for a cell ends at the first run with two holders, which may happen to damage

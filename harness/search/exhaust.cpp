@@ -7,8 +7,8 @@
 #include <tuple>
 
 #include "backends/backend.hpp"
-#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
+#include "findings/fault_table.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
 

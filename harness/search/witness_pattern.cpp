@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {
@@ -48,12 +48,12 @@ std::string_view end_of(const Outcome& outcome, const ServiceEvent& ended) {
   return "end";
 }
 
-Steps steps_of(const Outcome& outcome, const reports::Incident& incident, WorldTime at) {
+Steps steps_of(const Outcome& outcome, const Incident& incident, WorldTime at) {
   const Record& record = outcome.record;
   Steps steps;
-  const std::string client = reports::client_name(record, incident.first->process);
+  const std::string client = client_name(record, incident.first->process);
   const WorldTime lost = incident.ended != nullptr ? incident.ended->at : incident.second->from;
-  if (const NodeSpan* span = reports::out_of_action(record, client, lost)) {
+  if (const NodeSpan* span = out_of_action(record, client, lost)) {
     steps.emplace_back(outage_of(*span));
   }
   if (incident.ended != nullptr) steps.emplace_back(end_of(outcome, *incident.ended));
@@ -98,7 +98,7 @@ Steps steps_of(const Verdict& verdict) {
 }  // namespace
 
 std::string witness_pattern(const Outcome& outcome, const Verdict& verdict) {
-  const auto incident = reports::find_incident(outcome.record, verdict);
+  const auto incident = find_incident(outcome.record, verdict);
   const Steps steps = incident ? steps_of(outcome, *incident, *verdict.at) : steps_of(verdict);
   std::string text = verdict.property;
   for (std::size_t i = 0; i < steps.size(); ++i) text += (i == 0 ? ": " : ">") + steps[i];

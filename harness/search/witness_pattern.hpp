@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "checker/violation.hpp"  // which of them a run is about
 #include "core/outcome.hpp"
-#include "core/violation.hpp"  // which of them a run is about
 
 namespace lockstep {
 

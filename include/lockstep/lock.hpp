@@ -16,14 +16,14 @@
 #include "backends/backend.hpp"  // Backend, GrantNote, QueueNote
 #include "backends/queue.hpp"    // Contender: services that keep waiters in line
 #include "core/claims.hpp"       // Claims: what the lock is held to
-#include "core/env.hpp"          // Env, Connection, Disk, sleep_until, step
-#include "core/join.hpp"         // all(...), any(...) of several tasks
-#include "core/lock.hpp"         // Lock, Lease, LockOptions, ServerOptions
-#include "core/message.hpp"      // make_frame, content_of: messages of your own
 #include "core/note.hpp"         // KeyChange, BeliefExtended, BeliefLost
 #include "core/random.hpp"       // Random: Env::random()
 #include "core/result.hpp"       // Result, ErrorCode: held, lost, timeout, ...
 #include "core/settings.hpp"     // Parameter, Settings
-#include "core/task.hpp"         // Task
 #include "core/time.hpp"         // Duration, SteadyTime, WallTime, Deadline
+#include "env/env.hpp"          // Env, Connection, Disk, sleep_until, step
+#include "env/join.hpp"         // all(...), any(...) of several tasks
+#include "env/lock.hpp"         // Lock, Lease, LockOptions, ServerOptions
+#include "env/message.hpp"      // make_frame, content_of: messages of your own
+#include "env/task.hpp"         // Task
 #include "lockstep/version.hpp"

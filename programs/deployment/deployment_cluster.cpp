@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/checked_objects.hpp"
+#include "checker/usage/checked_objects.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"

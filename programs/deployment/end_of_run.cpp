@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "checker/usage/holders.hpp"
 #include "core/cut.hpp"
-#include "core/holders.hpp"
 #include "core/program_settings.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/text.hpp"

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/files/dirty_pages.hpp"
 #include "programs/files/file_times.hpp"
 #include "programs/files/journal.hpp"

@@ -9,7 +9,7 @@
 #include <list>
 #include <vector>
 
-#include "core/task.hpp"
+#include "env/task.hpp"
 #include "programs/files/location.hpp"
 #include "programs/kernel/thread.hpp"
 

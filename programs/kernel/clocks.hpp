@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/kernel/time_page.hpp"
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/kernel/thread.hpp"
 
 namespace lockstep::programs {

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "core/signal.hpp"
-#include "core/task.hpp"
 #include "core/time.hpp"
+#include "env/signal.hpp"
+#include "env/task.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/kernel/time_page.hpp"
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/kernel/thread.hpp"
 
 namespace lockstep::programs {

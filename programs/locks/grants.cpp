@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cassert>
 
+#include "checker/usage/holders.hpp"
 #include "core/cut.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"

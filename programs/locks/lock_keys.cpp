@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/holders.hpp"
+#include "checker/usage/holders.hpp"
 
 namespace lockstep::locks {
 namespace {

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/env.hpp"
 #include "core/events.hpp"
+#include "env/env.hpp"
 #include "programs/locks/plain_keys.hpp"
 #include "sim/node.hpp"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "core/session_entries.hpp"
+#include "checker/usage/session_entries.hpp"
 #include "core/session_keys.hpp"
 #include "core/sorting.hpp"
 #include "programs/locks/grant_tracker.hpp"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/net/local_connections.hpp"
 #include "programs/net/socket.hpp"
 #include "sim/node.hpp"

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "core/env.hpp"
+#include "env/env.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/net/address.hpp"
 #include "programs/net/socket_options.hpp"

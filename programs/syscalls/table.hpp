@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/task.hpp"
+#include "env/task.hpp"
 #include "programs/kernel/thread.hpp"
 
 namespace lockstep::programs {

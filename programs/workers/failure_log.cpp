@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/without_digits.hpp"
 #include "formats/protocols/output_line.hpp"
+#include "formats/text/without_digits.hpp"
 
 namespace lockstep::workers {
 namespace {

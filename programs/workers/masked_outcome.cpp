@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "core/secret_fields.hpp"
 #include "core/unit_log.hpp"
+#include "formats/protocols/secret_fields.hpp"
 #include "programs/workers/entered_mask.hpp"
 
 namespace lockstep::workers {

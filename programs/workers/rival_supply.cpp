@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "checker/usage/holders.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
 #include "core/rival_settings.hpp"
 
 namespace lockstep::workers {

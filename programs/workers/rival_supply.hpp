@@ -5,9 +5,9 @@
 #include <map>
 #include <optional>
 
-#include "core/env.hpp"
 #include "core/record.hpp"
 #include "core/scenario.hpp"
+#include "env/env.hpp"
 
 namespace lockstep::workers {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "core/cut.hpp"
-#include "core/last_words.hpp"
-#include "core/without_digits.hpp"
+#include "formats/text/last_words.hpp"
+#include "formats/text/without_digits.hpp"
 
 namespace lockstep::workers {
 namespace {

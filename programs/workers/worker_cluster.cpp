@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-#include "core/abandoned_keys.hpp"
+#include "checker/usage/abandoned_keys.hpp"
+#include "checker/usage/holders.hpp"
+#include "checker/usage/unread_event.hpp"
 #include "core/cancellation.hpp"
 #include "core/cut.hpp"
-#include "core/holders.hpp"
 #include "core/order.hpp"
-#include "core/program_error.hpp"
 #include "core/program_settings.hpp"
-#include "core/signal.hpp"
 #include "core/sorting.hpp"
-#include "core/unread_event.hpp"
+#include "env/signal.hpp"
 #include "formats/protocols/output_line.hpp"
+#include "formats/wording/program_error.hpp"
 #include "programs/locks/lock_keys.hpp"
 #include "programs/sandbox/open_files.hpp"
 #include "programs/workers/http_resource.hpp"

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "core/guests.hpp"
-#include "core/waits.hpp"
+#include "checker/usage/waits.hpp"
+#include "env/guests.hpp"
 #include "formats/protocols/output_tail.hpp"
 #include "formats/protocols/worker_protocol.hpp"
 #include "programs/events/point_watch.hpp"

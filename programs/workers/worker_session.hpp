@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/guests.hpp"
+#include "env/guests.hpp"
 #include "formats/protocols/worker_protocol.hpp"
 #include "programs/workers/resource_log.hpp"
 #include "workloads/resource.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "core/ledger.hpp"
+#include "findings/ledger.hpp"
 
 namespace lockstep::reports {
 

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "core/sorting.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,9 +6,9 @@
 #include <set>
 #include <tuple>
 
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/assess/margin_text.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -2,10 +2,10 @@
 #include <fmt/core.h>
 
 #include "formats/syntax/json_writer.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/export/diagnosis_json.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -5,16 +5,16 @@
 #include <filesystem>
 
 #include "core/sorting.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/plugin_flags.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/race_list.hpp"
 #include "reports/assess/test_report.hpp"
-#include "reports/diagnosis/code_excerpts.hpp"
 #include "reports/html/evidence_diagram.hpp"
 #include "reports/html/picture/picture.hpp"
 #include "reports/html/template.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/plugin_flags.hpp"
-#include "reports/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

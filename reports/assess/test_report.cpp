@@ -6,10 +6,10 @@
 #include <numeric>
 #include <tuple>
 
-#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
+#include "findings/fault_table.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

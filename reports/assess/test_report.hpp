@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "core/finding.hpp"
-#include "core/gap.hpp"
-#include "core/ledger.hpp"
-#include "core/margin.hpp"
-#include "core/race_rank.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/finding.hpp"
+#include "findings/gap.hpp"
+#include "findings/ledger.hpp"
+#include "findings/margin.hpp"
+#include "findings/race_rank.hpp"
 #include "reports/assess/endpoint_coverage.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/check_report.hpp"
 #include "reports/text/answer.hpp"
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <cctype>
 
+#include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/race_list.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <sstream>
 
-#include "reports/diagnosis/code_excerpts.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
+#include "findings/diagnosis/warnings.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/plugin_flags.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -126,7 +126,7 @@ CheckCase case_of(const Verdict& verdict, const std::string& open) {
   one.file = "scenario.toml";
   if (verdict.status == Status::violated) {
     (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
-    one.detail = "lockstep run scenario.toml" + reports::plugin_flags();
+    one.detail = "lockstep run scenario.toml" + plugin_flags();
     one.otherwise = CheckResult::fail;
   } else if (!open.empty() && verdict.tested) {
     one.undecided = true;

@@ -8,7 +8,7 @@
 #include "checker/check_result.hpp"
 #include "core/outcome.hpp"
 #include "core/time.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 
 namespace lockstep::reports {
 

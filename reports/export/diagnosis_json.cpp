@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "reports/diagnosis/code_excerpts.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "findings/diagnosis/diagnosis.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 
 namespace lockstep::reports {
 

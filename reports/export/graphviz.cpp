@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/story.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

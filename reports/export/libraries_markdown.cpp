@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "formats/wording/plain.hpp"
 #include "reports/assess/library_ranking.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -4,13 +4,13 @@
 #include <algorithm>
 
 #include "checker/check_result.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/warnings.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
 #include "reports/text/summary.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -4,9 +4,9 @@
 #include <fmt/core.h>
 
 #include "checker/check_result.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "formats/scenario/fields.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/diagnosis_json.hpp"
 #include "reports/report.hpp"
 

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "core/sorting.hpp"
+#include "findings/diagnosis/story.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {

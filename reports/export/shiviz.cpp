@@ -5,10 +5,10 @@
 #include <map>
 #include <vector>
 
+#include "findings/diagnosis/story.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

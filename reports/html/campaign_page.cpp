@@ -8,13 +8,13 @@
 
 #include "checker/property.hpp"
 #include "core/sorting.hpp"
-#include "reports/diagnosis/question.hpp"
-#include "reports/diagnosis/severity.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "findings/diagnosis/question.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "findings/diagnosis/warnings.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

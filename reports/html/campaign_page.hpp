@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep::reports {

@@ -6,7 +6,7 @@
 #include <climits>
 #include <utility>
 
-#include "reports/diagnosis/code_excerpts.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
 #include "reports/html/step_picture.hpp"
 #include "reports_embedded.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 
 namespace lockstep::reports {
 

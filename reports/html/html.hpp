@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
 
 namespace lockstep::reports {
 

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/assess/library_ranking.hpp"
-#include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

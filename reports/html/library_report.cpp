@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "formats/wording/plain.hpp"
 #include "reports/text/text.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

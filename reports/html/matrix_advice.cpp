@@ -6,8 +6,8 @@
 #include <array>
 #include <initializer_list>
 
+#include "formats/wording/plain.hpp"
 #include "reports/html/matrix_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

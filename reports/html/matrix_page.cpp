@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/matrix_advice.hpp"
 #include "reports/html/matrix_words.hpp"
 #include "reports/html/template.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

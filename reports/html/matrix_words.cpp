@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "reports/html/matrix_page.hpp"
 
 namespace lockstep::reports {

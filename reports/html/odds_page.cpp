@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <optional>
 
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

@@ -4,10 +4,10 @@
 #include <optional>
 #include <vector>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
-#include "reports/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

@@ -1,6 +1,6 @@
 #include "reports/html/recording_page.hpp"
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/run_summary.hpp"
 #include "reports/html/template.hpp"

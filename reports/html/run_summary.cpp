@@ -1,9 +1,9 @@
 #include "reports/html/run_summary.hpp"
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
-#include "reports/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

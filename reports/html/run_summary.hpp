@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/finding.hpp"
 #include "core/outcome.hpp"
+#include "findings/finding.hpp"
 #include "reports/html/picture/picture.hpp"
 #include "reports/text/summary.hpp"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "reports/diagnosis/code_excerpts.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/sentences.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

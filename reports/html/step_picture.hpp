@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "reports/html/template.hpp"
 
 namespace lockstep::reports {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "core/program_settings.hpp"
+#include "findings/diagnosis/failure.hpp"
+#include "findings/diagnosis/warnings.hpp"
 #include "formats/text/base64.hpp"
 #include "formats/text/gzip.hpp"
-#include "reports/diagnosis/failure.hpp"
-#include "reports/diagnosis/warnings.hpp"
 #include "reports/html/evidence_diagram.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/sentence.hpp"

@@ -7,17 +7,17 @@
 #include <map>
 
 #include "checker/check_result.hpp"
-#include "core/damage.hpp"
+#include "checker/damage.hpp"
 #include "core/events.hpp"
 #include "core/resource_alias.hpp"
+#include "findings/diagnosis/story.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/traced.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/diagnosis/traced.hpp"
+#include "formats/wording/plain.hpp"
+#include "formats/wording/plugin_flags.hpp"
 #include "reports/text/text.hpp"
-#include "reports/wording/plain.hpp"
-#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -96,7 +96,7 @@ class Page {
                                  scenario.seed, to_text(WorldTime(outcome_.stats.simulated)),
                                  counted(outcome_.stats.events, "event"),
                                  counted(outcome_.stats.messages, "message"), outcome_.digest)};
-    heading.command = "lockstep run scenario.toml" + reports::plugin_flags();
+    heading.command = "lockstep run scenario.toml" + plugin_flags();
     return heading;
   }
 
@@ -209,7 +209,7 @@ class Page {
     }
     json_.end();
     json_.key("overlaps").array();
-    for (const Overlap& overlap : overlaps(record_)) {
+    for (const LaneOverlap& overlap : overlaps(record_)) {
       json_.object();
       json_.field("lock", locks_.of(overlap.lock));
       json_.key("processes").array();

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "checker/property.hpp"
-#include "reports/diagnosis/question.hpp"
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/question.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checker/check_result.hpp"
-#include "core/gap.hpp"
+#include "findings/gap.hpp"
 
 namespace lockstep::reports {
 

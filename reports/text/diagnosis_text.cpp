@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "formats/wording/plain.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/answer.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include <ranges>
-#include "reports/diagnosis/code_excerpts.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -7,10 +7,10 @@
 #include <set>
 
 #include "checker/check_result.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

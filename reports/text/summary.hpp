@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/outcome.hpp"
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
 
 namespace lockstep::reports {
 

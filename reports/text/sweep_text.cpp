@@ -6,10 +6,10 @@
 #include <algorithm>
 
 #include "checker/property.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "findings/diagnosis/warnings.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

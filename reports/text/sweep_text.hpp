@@ -9,7 +9,7 @@
 #include "checker/check_result.hpp"
 #include "core/time.hpp"
 #include "core/verdict.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "reports/text/answer.hpp"
 
 namespace lockstep::reports {

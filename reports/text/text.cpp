@@ -5,19 +5,19 @@
 
 #include <algorithm>
 
-#include "core/damage.hpp"
+#include "checker/damage.hpp"
 #include "core/events.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/fault_table.hpp"
 #include "core/program_settings.hpp"
 #include "core/resource_alias.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/property_words.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/property_words.hpp"
+#include "findings/diagnosis/warnings.hpp"
+#include "findings/fault_table.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -1,6 +1,6 @@
 #include "reports/text/violation_words.hpp"
 
-#include "reports/diagnosis/property_words.hpp"
+#include "findings/diagnosis/property_words.hpp"
 
 namespace lockstep::reports {
 

@@ -10,7 +10,7 @@
 #include <optional>
 #include <stdexcept>
 
-#include "core/damage.hpp"
+#include "checker/damage.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/scenario/toml.hpp"

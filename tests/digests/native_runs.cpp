@@ -17,7 +17,7 @@ namespace lockstep {
 namespace {
 
 /// Runs whose digest depends on the order in which a container closes its connections
-/// (core/destruction_order.hpp). Random scenarios rarely put several connections into these.
+/// (env/destruction_order.hpp). Random scenarios rarely put several connections into these.
 constexpr std::string_view order_sensitive_scenarios[] = {
     R"(lock = "redis-watchdog-leak"
 workload = "session-store"

@@ -1,5 +1,5 @@
 // The bytes of a connection. Lines that are only "<" or ">" say who sends the bytes after them.
-#include "core/session_entries.hpp"
+#include "checker/usage/session_entries.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -10,19 +10,18 @@
 #include <sstream>
 
 #include "backends/backend.hpp"
-#include "core/violation.hpp"
+#include "checker/violation.hpp"
+#include "findings/diagnosis/remedy.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/remedy.hpp"
 #include "tests/reports/story_checker.hpp"
 #include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {
 
-using reports::StoryStep;
 using tests::StoryChecker;
 
 bool breaks(const ExpectedRow& row) {
@@ -62,13 +61,13 @@ TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
     Outcome outcome = shown(row);
     // The rows describe the first violation. Later data damage may be only its consequence.
     if (const Verdict* first = first_violation_of(outcome)) outcome.kept_for = {first->property};
-    const auto story = reports::first_violation(outcome);
+    const auto story = first_violation(outcome);
     ASSERT_TRUE(story) << "nothing is violated";
     ASSERT_TRUE(story->assumption) << story->why;
     EXPECT_EQ(name_of(*story->assumption), row.explained.assumption) << story->why;
     ASSERT_TRUE(story->decisive) << story->why;
     const StoryStep& decisive = story->steps.at(*story->decisive);
-    EXPECT_EQ(reports::event_kind(outcome, decisive.source), row.explained.decisive) << story->why;
+    EXPECT_EQ(event_kind(outcome, decisive.source), row.explained.decisive) << story->why;
     StoryChecker(outcome, *story).expect_matches_record();
   }
 }
@@ -89,7 +88,7 @@ TEST(Explanations, SLOW_AreTrueOfWhateverBreaks) {
         const Outcome outcome = run(aimed_scenario(backend, fault, row.resource, seed,
                                                    circumstances_of(row, row.cells[column])),
                                     options);
-        const auto story = reports::first_violation(outcome);
+        const auto story = first_violation(outcome);
         if (!story) continue;
         ++told;
         SCOPED_TRACE(fmt::format("{} under {}, seed {}, {}", row.lock, fault.code, seed,
@@ -117,8 +116,8 @@ TEST(Explanations, ThePageHasEachAssumption) {
     if (why.fault.empty()) continue;
     used.insert(why.assumption);
   }
-  for (const reports::Assumption one : reports::all_assumptions()) {
-    EXPECT_NE(reports::remedy_for(one), "") << reports::name_of(one);
+  for (const Assumption one : all_assumptions()) {
+    EXPECT_NE(remedy_for(one), "") << reports::name_of(one);
     EXPECT_THAT(text,
                 ::testing::HasSubstr(fmt::format("| {} | {} |\n", name_of(one), meaning_of(one))));
     used.erase(std::string(name_of(one)));

@@ -12,14 +12,12 @@
 #include <string>
 #include <vector>
 
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/story.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::tests {
 
 using reports::Source;
-using reports::Story;
-using reports::StoryStep;
 
 /// Returns the first capture group of each match of `expression` in `text`.
 inline std::set<std::string> captures_in(const std::string& text, const char* expression) {
@@ -44,7 +42,7 @@ class StoryChecker {
       : outcome_(outcome),
         record_(outcome.record),
         story_(story),
-        leaders_(reports::lead_spans(outcome.trace)) {}
+        leaders_(lead_spans(outcome.trace)) {}
 
   void expect_matches_record() const {
     ASSERT_FALSE(story_.steps.empty());
@@ -57,15 +55,15 @@ class StoryChecker {
   }
 
  private:
-  std::string client(std::int64_t process) const { return reports::client_name(record_, process); }
+  std::string client(std::int64_t process) const { return client_name(record_, process); }
 
   const std::string& node(std::uint32_t index) const { return outcome_.trace.nodes.at(index); }
 
   /// Returns the leader before the latest one at `at`, or an empty string.
   std::string previous_leader(WorldTime at) const {
-    const reports::LeadSpan* latest = nullptr;
-    const reports::LeadSpan* before = nullptr;
-    for (const reports::LeadSpan& span : leaders_) {
+    const LeadSpan* latest = nullptr;
+    const LeadSpan* before = nullptr;
+    for (const LeadSpan& span : leaders_) {
       if (span.from > at) continue;
       before = latest;
       latest = &span;
@@ -188,9 +186,9 @@ class StoryChecker {
 
   /// Checks a step about a leader's first message in its term, or a server's reply about a lease.
   bool matches_entry(const StoryStep& step, const TraceEntry& entry) const {
-    if (step.kind == reports::StepKind::elected) {
+    if (step.kind == StepKind::elected) {
       return node(entry.node) == step.who && entry.text.starts_with("term ") &&
-             std::ranges::any_of(leaders_, [&](const reports::LeadSpan& span) {
+             std::ranges::any_of(leaders_, [&](const LeadSpan& span) {
                return span.node == entry.node && span.from == entry.at &&
                       step.text.find(fmt::format("in term {}", span.term)) != std::string::npos;
              });
@@ -214,7 +212,7 @@ class StoryChecker {
     for (const ServiceEvent& one : record_.service) times.insert(to_text(one.at));
     for (const ResourceEvent& one : record_.resource) times.insert(to_text(one.at));
     for (const FaultSpan& one : record_.faults) times.insert(to_text(one.from));
-    for (const reports::LeadSpan& one : leaders_) times.insert(to_text(one.from));
+    for (const LeadSpan& one : leaders_) times.insert(to_text(one.from));
     for (const TraceEntry& one : outcome_.trace.entries) {
       if (one.text.find(" lease ") != std::string::npos) times.insert(to_text(one.at));
     }
@@ -227,7 +225,7 @@ class StoryChecker {
   const Outcome& outcome_;
   const Record& record_;
   const Story& story_;
-  const std::vector<reports::LeadSpan> leaders_;
+  const std::vector<LeadSpan> leaders_;
 };
 
 }  // namespace lockstep::tests

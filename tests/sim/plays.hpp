@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/join.hpp"
+#include "env/join.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::sim {

@@ -43,9 +43,9 @@ NO_READMES = ["!*/README.md"]
 BUILD = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake/*", "tools/build/*",
          *scripts("build.sh", "needs.sh")]
 # The simulator, with the data that it embeds.
-SIMULATOR = [*BUILD, *directories("backends checker core formats harness nemesis reports sim"),
-             *directories("workloads data/lessons data/logs data/verdicts"), "data/defects.toml",
-             *NO_READMES]
+SIMULATOR = [*BUILD, *directories("backends checker core env findings formats harness nemesis"),
+             *directories("reports sim workloads data/lessons data/logs data/verdicts"),
+             "data/defects.toml", *NO_READMES]
 PRODUCT = [*SIMULATOR, *directories("cli data examples include programs sdk"),
            "docs/*.schema.json", "tools/container/seccomp.json", "!data/findings.toml", *NO_READMES]
 PLAYGROUND = ["playground/*", *scripts("playground.sh"), *NO_READMES]
@@ -62,8 +62,8 @@ PAGES = ["bench/costs.md", "docs/lessons/*.md", "docs/other-tools.md", "docs/ref
 LIBRARIES = ["docs/bug-reports/*", "docs/libraries.md", *scripts("libraries.sh")]
 # What decides the table in docs/libraries.md. Source lines only add to its reports.
 # CMakeLists.txt has a similar list for --resume.
-LIBRARY_RESULTS = [*directories("backends checker core harness nemesis programs sim workloads"),
-                   *directories("cli/assess cli/libraries data/libraries data/services"),
+LIBRARY_RESULTS = [*directories("backends checker core env findings harness nemesis programs sim"),
+                   *directories("workloads cli/assess cli/libraries data/libraries data/services"),
                    "formats/protocols/*", "reports/assess/library_*", "!harness/campaign/*",
                    "!harness/analysis/*_stack*", "!harness/analysis/thread_dumps.*", *NO_READMES]
 PACKAGES = [*PRODUCT, *PLAYGROUND, *directories("tests/packages tools/container tools/packaging"),
@@ -75,7 +75,7 @@ EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs formats p
               *directories("programs reports tests tools"), "README.md", "CHANGELOG.md",
               "CONTRIBUTING.md"]
 
-MODEL_LABELS = """core sim nemesis workloads backends checker formats reports harness assess
+MODEL_LABELS = """core env sim nemesis workloads backends checker formats reports harness assess
 directed campaign fuzz redis_conformance help sdk"""
 PROGRAM_LABELS = "programs events workers deployment cli libraries"
 CLUSTER_TESTS = "Clusters|Coordination|Kubernetes"
@@ -83,7 +83,7 @@ ACCURACY_TESTS = "Accuracy"
 # These compile or package other projects, and a sanitizer does not see our code in them.
 BUILD_TESTS = "Action|CheckerAlone|Installed|Package"
 # The suites that make the product start threads.
-THREAD_TESTS = """core.FrameMemory directed.RaceSearch harness.Compare harness.Exhaust
+THREAD_TESTS = """env.FrameMemory directed.RaceSearch harness.Compare harness.Exhaust
 harness.Matrix harness.NoReturn harness.Scoreboard harness.Search/EachStrategy harness.Sweep
 cli.Campaigns cli.CheckParts cli.Margins cli.SavedFindings cli.Sweep cli.TestCommand
 cli.TestOfProgram cli.TestOptions deployment.DirectedRuns""".split()
@@ -122,7 +122,7 @@ PARTS = [
                f"-E '^({BUILD_TESTS})([.]|$)'"),
           "./dev digests quick clang-asan"],
          [*TESTS, *PLAYGROUND, *PAGES, *LIBRARIES, *DIGESTS]),
-    Part("tsan", [test("core directed harness cli deployment", "--preset clang-tsan",
+    Part("tsan", [test("env directed harness cli deployment", "--preset clang-tsan",
                        f"-R '^({'|'.join(THREAD_TESTS)})$'")], TESTS),
     Part("includes", ["./dev includes"], [*CPP, *scripts("missing_includes.py")]),
     Part("arm64", ["./dev arm64"], [*SIMULATOR, *ARM64]),

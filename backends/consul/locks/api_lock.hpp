@@ -6,7 +6,7 @@
 #include <string>
 
 #include "backends/consul/client.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::consul {
 

@@ -8,7 +8,7 @@
 
 #include "backends/etcd/locks/entry.hpp"
 #include "backends/etcd/session.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::etcd {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "backends/raft/service/client_session.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::raft {
 

@@ -7,7 +7,7 @@
 
 #include "backends/raft/leader_client.hpp"
 #include "backends/raft/service/messages.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::raft::service {
 

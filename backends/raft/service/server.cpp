@@ -12,7 +12,7 @@
 #include "backends/raft/replicated_server.hpp"
 #include "backends/raft/service/lock_machine.hpp"
 #include "backends/raft/service/variant.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::raft::service {
 namespace {

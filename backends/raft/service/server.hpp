@@ -1,8 +1,8 @@
 #pragma once
 // A server of the lock service: a member of its group, and the leader's watch over the sessions.
 
-#include "core/env.hpp"
-#include "core/lock.hpp"
+#include "env/env.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::raft::service {
 

@@ -7,7 +7,7 @@
 
 #include "backends/redis/client.hpp"
 #include "backends/redis/locks/scripts.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

@@ -9,7 +9,7 @@
 
 #include "backends/redis/locks/entry.hpp"
 #include "backends/redis/locks/watchdog.hpp"
-#include "core/destruction_order.hpp"
+#include "env/destruction_order.hpp"
 
 namespace lockstep::redis {
 namespace {

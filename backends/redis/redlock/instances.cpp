@@ -5,7 +5,7 @@
 #include "backends/redis/deployment.hpp"
 #include "backends/redis/locks/polling.hpp"
 #include "backends/redis/messages.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::redis {
 namespace {

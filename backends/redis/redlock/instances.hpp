@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "backends/redis/client.hpp"
-#include "core/destruction_order.hpp"
-#include "core/lock.hpp"
+#include "env/destruction_order.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

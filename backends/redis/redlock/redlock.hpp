@@ -8,7 +8,7 @@
 #include "backends/backend.hpp"
 #include "backends/redis/locks/entry.hpp"
 #include "backends/redis/redlock/instances.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::redis {
 

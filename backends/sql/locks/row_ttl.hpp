@@ -5,7 +5,7 @@
 #include <string>
 
 #include "backends/sql/driver.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::sql {
 

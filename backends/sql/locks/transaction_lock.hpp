@@ -7,7 +7,7 @@
 
 #include "backends/sql/driver.hpp"
 #include "backends/sql/locks/resource_rows.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::sql {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "backends/zookeeper/client.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::zookeeper {
 

@@ -11,7 +11,7 @@
 #include "backends/zookeeper/locks/belief.hpp"
 #include "backends/zookeeper/locks/entry.hpp"
 #include "backends/zookeeper/locks/sequence.hpp"
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::zookeeper {
 namespace {

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <utility>
 
-#include "core/join.hpp"
+#include "env/join.hpp"
 
 namespace lockstep::zookeeper {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "backends/zookeeper/client.hpp"
 #include "backends/zookeeper/locks/belief.hpp"
-#include "core/lock.hpp"
+#include "env/lock.hpp"
 
 namespace lockstep::zookeeper {
 

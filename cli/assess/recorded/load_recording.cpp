@@ -9,6 +9,7 @@
 #include "cli/assess/recorded/request_choice.hpp"
 #include "core/cancellation.hpp"
 #include "core/program_settings.hpp"
+#include "formats/wording/plain.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/openapi.hpp"
@@ -16,7 +17,6 @@
 #include "programs/deployment/recorded/entered_values.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
 #include "programs/deployment/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -57,7 +57,7 @@ class RecordingPreparation {
     }
     if (all_.empty() || CancellationScope::is_cancelled()) return {};
     const TestProgress::Phase phase(
-        progress_, "replaying " + reports::counted(all_.size(), "recorded request"));
+        progress_, "replaying " + counted(all_.size(), "recorded request"));
     if (!busy_) busy_ = run_with(recorded_setting, deployment::recorded_text({all_, true}));
     if (!has_started(*busy_)) {
       note_unreplayed(all_, deployment_, notes_);
@@ -72,10 +72,10 @@ class RecordingPreparation {
               "Fix this problem: " + without_entered_values(replay.obstacle, deployment_) + ".");
     notes_.lines.push_back(fmt::format(
         "{} to {} are raced, after {} that only prepare their data",
-        reports::counted(static_cast<std::uint64_t>(std::ranges::count(
+        counted(static_cast<std::uint64_t>(std::ranges::count(
                              chosen, true, &deployment::RecordedRequest::is_raced)),
                          "request"),
-        reports::counted(
+        counted(
             static_cast<std::uint64_t>(std::ranges::count(std::views::values(notes_.endpoints),
                                                           reports::EndpointStatus::not_raced)),
             "endpoint"),
@@ -109,7 +109,7 @@ class RecordingPreparation {
       return one.recording == load + 1 && one.is_http();
     });
     notes_.lines.push_back(fmt::format(
-        "{}: {}{}", name, reports::counted(static_cast<std::uint64_t>(count), "request"), rest));
+        "{}: {}{}", name, counted(static_cast<std::uint64_t>(count), "request"), rest));
   }
 
   void run_tests(std::size_t load) {

@@ -5,9 +5,9 @@
 
 #include <map>
 
+#include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/text.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -55,7 +55,7 @@ std::pair<std::string, std::string> words_for_unsent(UnsentRequest::Reason reaso
               "Test what they change with a load that has a `command`."};
     case UnsentRequest::Reason::too_many:
       return {fmt::format("a recording can have at most {} requests",
-                          reports::grouped(deployment::most_recorded_requests)),
+                          grouped(deployment::most_recorded_requests)),
               "Divide it into several recordings."};
   }
   return {};

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/ledger.hpp"
+#include "findings/ledger.hpp"
 #include "reports/assess/endpoint_coverage.hpp"
 
 namespace lockstep {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/gap.hpp"
+#include "findings/gap.hpp"
 #include "harness/directed/races/replayed_request.hpp"
 #include "programs/deployment/recorded/recorded_request.hpp"
 

@@ -11,7 +11,7 @@
 #include "cli/assess/recorded/request_names.hpp"
 #include "core/cancellation.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -75,7 +75,7 @@ class RequestChoice {
       });
     }
     const TestProgress::Phase phase(
-        progress_, "moving " + reports::counted(chosen.size(), "case") + " to shared objects");
+        progress_, "moving " + counted(chosen.size(), "case") + " to shared objects");
     return raced_copies(recording_, chosen, replay_, [this](const auto& some) { use(some); });
   }
 
@@ -157,7 +157,7 @@ class RequestChoice {
     if (named.empty()) return;
     notes.warnings.push_back(
         fmt::format("{} of the recording had another result in the replay: {}{}",
-                    reports::counted(count, "request"), fmt::join(named, "; "),
+                    counted(count, "request"), fmt::join(named, "; "),
                     count > named.size() ? "; and more" : ""));
   }
 

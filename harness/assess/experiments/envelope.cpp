@@ -8,8 +8,8 @@
 
 #include "backends/backend.hpp"
 #include "checker/check_result.hpp"
+#include "checker/damage.hpp"
 #include "checker/property.hpp"
-#include "core/damage.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/random.hpp"
 #include "harness/analysis/thresholds.hpp"

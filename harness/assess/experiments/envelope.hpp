@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_name.hpp"
 #include "core/result.hpp"
 #include "core/scenario.hpp"
 #include "harness/contained.hpp"
+#include "harness/fault_name.hpp"
 
 namespace lockstep {
 

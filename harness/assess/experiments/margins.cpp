@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
+#include "checker/usage/holders.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
 #include "core/order.hpp"
 #include "core/program_settings.hpp"
 #include "core/without_ids.hpp"

@@ -4,7 +4,7 @@
 #include <functional>
 #include <optional>
 
-#include "core/margin.hpp"
+#include "findings/margin.hpp"
 #include "harness/assess/plan/plan.hpp"
 
 namespace lockstep::assess {

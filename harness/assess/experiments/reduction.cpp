@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "checker/check_result.hpp"
+#include "checker/violation.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/program_settings.hpp"
-#include "core/violation.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/directed/load_shrinking.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "core/violation.hpp"
+#include "checker/violation.hpp"
 #include "harness/matrix/cell.hpp"
 
 namespace lockstep::assess {

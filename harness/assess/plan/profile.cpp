@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "core/holders.hpp"
+#include "checker/usage/holders.hpp"
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/shared_disk.hpp"

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "backends/backend.hpp"
+#include "checker/usage/holders.hpp"
 #include "core/cut.hpp"
-#include "core/holders.hpp"
 #include "core/program_settings.hpp"
 #include "core/rival_settings.hpp"
 #include "core/without_ids.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
+#include "checker/violation.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
-#include "core/violation.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/point_rules.hpp"
 #include "harness/directed/races/footprint.hpp"

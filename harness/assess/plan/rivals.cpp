@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/lock_use.hpp"
+#include "checker/usage/lock_use.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/lock_use.hpp"
+#include "checker/usage/lock_use.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"

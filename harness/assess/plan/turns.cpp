@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/lock_use.hpp"
+#include "checker/usage/lock_use.hpp"
 #include "core/rival_settings.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/injection/aim.hpp"

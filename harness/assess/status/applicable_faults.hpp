@@ -1,8 +1,8 @@
 #pragma once
 // Which faults could happen to a target at all. Only those are gaps if a test leaves them out.
 
-#include "core/fault_table.hpp"
 #include "core/scenario.hpp"
+#include "findings/fault_table.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 
 namespace lockstep::assess {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "core/damage.hpp"
+#include "checker/damage.hpp"
+#include "checker/usage/foreign_release.hpp"
+#include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/foreign_release.hpp"
 #include "core/program_settings.hpp"
-#include "core/violation.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/stalls.hpp"

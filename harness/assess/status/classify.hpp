@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/finding.hpp"
 #include "core/outcome.hpp"
+#include "findings/finding.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
 #include "harness/assess/trial.hpp"
 

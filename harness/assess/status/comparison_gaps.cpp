@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "formats/text/shell_word.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -15,7 +15,7 @@ std::string first_names_in(const std::set<std::string>& all) {
     names.resize(most_names);
     names.push_back(fmt::format("{} more", all.size() - most_names));
   }
-  return reports::listed(names);
+  return listed(names);
 }
 
 Gap uncompared_store(const std::set<std::string>& stores, bool is_only_check) {
@@ -39,7 +39,7 @@ void add_reasons_against_pass(const directed::RaceResult& result, const Comparis
   if (result.was_cut_short && result.planned_races == 0) {
     gaps.push_back({GapKind::out_of_time,
                     fmt::format("the test ended after {}, which is too early",
-                                reports::counted(result.experiments, "experiment")),
+                                counted(result.experiments, "experiment")),
                     "Give it more time with --budget, or split it with --shard."});
   } else if (!obstacle.empty()) {
     gaps.push_back({GapKind::uncompared_requests,
@@ -83,8 +83,8 @@ std::vector<Gap> comparison_gaps(const directed::RaceResult& result, const Compa
     list(scope.compares_data ? overlapping_requests : overlaps_under_invariants);
   if (result.tested_races < result.planned_races) {
     list(fmt::format("{} of {} of requests",
-                     reports::grouped(result.planned_races - result.tested_races),
-                     reports::counted(result.planned_races, "overlap")));
+                     grouped(result.planned_races - result.tested_races),
+                     counted(result.planned_races, "overlap")));
   }
   if (!scope.compares_data) return gaps;
   list("most interleavings with several stops or with three requests");

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/gap.hpp"
+#include "findings/gap.hpp"
 #include "harness/assess/status/findings.hpp"
 #include "harness/directed/races/race_search.hpp"
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <map>
 
+#include "checker/usage/unread_event.hpp"
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/sqlite_event.hpp"
-#include "core/unread_event.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"

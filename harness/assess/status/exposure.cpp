@@ -6,9 +6,9 @@
 
 #include "checker/check_result.hpp"
 #include "checker/properties/ledger.hpp"
+#include "checker/usage/holders.hpp"
+#include "checker/usage/waits.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
-#include "core/waits.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
 namespace lockstep::assess {

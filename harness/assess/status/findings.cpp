@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "checker/check_result.hpp"
+#include "checker/violation.hpp"
 #include "core/point.hpp"
-#include "core/violation.hpp"
 #include "harness/assess/plan/profile.hpp"
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/preconditions.hpp"

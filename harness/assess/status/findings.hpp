@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/finding.hpp"
+#include "findings/finding.hpp"
 #include "harness/assess/status/classify.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/lock_evidence.hpp"

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "core/point.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -39,7 +39,7 @@ Missing missing_precondition(const TestEvidence& evidence) {
   return Gap{GapKind::unchanged_data, "the data that the invariants read never changed",
              fmt::format("No change to {} was committed. Check that the application commits its "
                          "work, and that an invariant reads what it writes.",
-                         data.empty() ? "what they read" : reports::listed(data))};
+                         data.empty() ? "what they read" : listed(data))};
 }
 
 /// Each rule names one way in which a search can have observed too little.

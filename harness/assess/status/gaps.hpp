@@ -1,12 +1,12 @@
 #pragma once
 // Decides what the search of a test has left open. Each stage of a test only appends its gaps, and
-// core/gap.hpp derives the status from them.
+// findings/gap.hpp derives the status from them.
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "core/gap.hpp"
+#include "findings/gap.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/status/applicable_faults.hpp"
 #include "harness/assess/status/findings.hpp"

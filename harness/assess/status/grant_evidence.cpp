@@ -4,7 +4,7 @@
 #include <map>
 #include <ranges>
 
-#include "core/checked_objects.hpp"
+#include "checker/usage/checked_objects.hpp"
 #include "core/fault_kinds.hpp"
 
 namespace lockstep::assess {

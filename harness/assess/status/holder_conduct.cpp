@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "checker/usage/holders.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
 namespace lockstep::assess {

@@ -6,11 +6,11 @@
 #include <cctype>
 #include <ranges>
 
-#include "core/abandoned_keys.hpp"
+#include "checker/usage/abandoned_keys.hpp"
+#include "checker/usage/waits.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/order.hpp"
 #include "core/rival_settings.hpp"
-#include "core/waits.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"

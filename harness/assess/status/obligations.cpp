@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -149,7 +149,7 @@ std::optional<Obligation> run_obligation(const Findings& findings, const SearchS
   const std::uint64_t checked = made - std::min(made, findings.unchecked_runs);
   if (checked >= scope.requested_runs) return runs;
   const std::string shortfall =
-      fmt::format("the test ended after {} with a result", reports::counted(checked, "run"));
+      fmt::format("the test ended after {} with a result", counted(checked, "run"));
   const std::string remedy = findings.was_stopped ? gap_of_early_end(findings, scope).remedy
                              : scope.relies_on_comparison
                                  ? "Further runs need an [[invariant]] or a lock. Or lower --runs."

@@ -5,10 +5,10 @@
 #include <ranges>
 #include <utility>
 
+#include "checker/usage/holders.hpp"
+#include "checker/usage/waits.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/holders.hpp"
 #include "core/row_stores.hpp"
-#include "core/waits.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/lock_evidence.hpp"
 

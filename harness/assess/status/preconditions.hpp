@@ -1,9 +1,9 @@
 #pragma once
-// Whether a trial of real programs could have failed. core/fault_table.hpp has each precondition.
+// Whether a trial of real programs could have failed. findings/fault_table.hpp has each precondition.
 
 #include <vector>
 
-#include "core/lock_use.hpp"
+#include "checker/usage/lock_use.hpp"
 #include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {

@@ -3,8 +3,8 @@
 
 #include <optional>
 
-#include "core/gap.hpp"
 #include "core/outcome.hpp"
+#include "findings/gap.hpp"
 
 namespace lockstep::assess {
 

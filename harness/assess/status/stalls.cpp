@@ -4,10 +4,10 @@
 #include <map>
 #include <ranges>
 
+#include "checker/usage/waits.hpp"
+#include "checker/violation.hpp"
 #include "core/events.hpp"
 #include "core/rival_settings.hpp"
-#include "core/violation.hpp"
-#include "core/waits.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "core/without_ids.hpp"
+#include "findings/diagnosis/cause/dependencies.hpp"
 #include "harness/directed/orders.hpp"
 #include "harness/directed/races/footprint.hpp"
-#include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -20,7 +20,7 @@ using AccessKind = DataAccess::Kind;
 /// A read or a write of one value by one of the compared units.
 struct ValueUse {
   std::size_t unit = 0;
-  reports::Touch touch{};
+  Touch touch{};
   bool commutes = false;  // with other such writes, as an insert and an increment do
 
   bool writes() const { return touch.access->writes(); }
@@ -87,7 +87,7 @@ bool commutes(const Event& event, const DataAccess& access, const std::string& c
 }
 
 bool concern_same_value(const ValueUse& one, const ValueUse& other) {
-  return reports::may_meet(one.touch, other.touch);
+  return may_meet(one.touch, other.touch);
 }
 
 /// A unit that reads a value again after a write of its own has failed relies on the later read.

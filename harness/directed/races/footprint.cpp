@@ -6,8 +6,8 @@
 
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
+#include "findings/diagnosis/cause/dependencies.hpp"
 #include "harness/directed/races/unit_effects.hpp"
-#include "reports/diagnosis/cause/dependencies.hpp"
 
 namespace lockstep::directed {
 
@@ -189,7 +189,7 @@ bool conflict(const DataUse& own, const DataUse& other, RowMatch rows) {
   if (rows == RowMatch::any_rows) return without_ids(own.object) == without_ids(other.object);
   return own.object == other.object &&
          (own.access == nullptr || other.access == nullptr ||
-          reports::may_meet({own.event, own.access}, {other.event, other.access}) ||
+          may_meet({own.event, own.access}, {other.event, other.access}) ||
           selects_other_spelling(*own.access, *other.access) ||
           selects_other_spelling(*other.access, *own.access));
 }

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/ledger.hpp"
-#include "core/race_rank.hpp"
+#include "findings/ledger.hpp"
+#include "findings/race_rank.hpp"
 #include "harness/directed/races/race_plan.hpp"
 #include "harness/directed/races/serial_orders.hpp"
 

@@ -7,8 +7,8 @@
 #include <deque>
 
 #include "core/cancellation.hpp"
-#include "core/finding.hpp"
 #include "core/sorting.hpp"
+#include "findings/finding.hpp"
 #include "formats/text/shell_word.hpp"
 
 namespace lockstep::directed {

@@ -15,7 +15,7 @@
 namespace lockstep::directed {
 namespace {
 
-using Requests = std::vector<OrderedUnit>;
+using OrderedUnits = std::vector<OrderedUnit>;
 using FlowSummary = std::vector<UnitSummary>;
 
 /// The busy run has the further IDs that the load reaches.
@@ -24,7 +24,7 @@ constexpr int most_recordings = 4;
 
 /// A run of some flows from the initial state.
 struct FlowHistory {
-  Requests requests;
+  OrderedUnits requests;
   std::vector<FlowSummary> flows;
 };
 
@@ -51,7 +51,7 @@ class Recorder {
 
   /// Returns false if requests work for longer than the flows allow, which it has corrected.
   bool record(const Outcome& busy, bool may_start_again) {
-    Requests history = unit_log_of(busy).requests;
+    OrderedUnits history = unit_log_of(busy).requests;
     may_start_again_ = may_start_again;
     take_tours();
     for (std::size_t load = 1; load <= flows_.loads().size(); ++load) {
@@ -111,7 +111,7 @@ class Recorder {
   /// Each load sends one request to programs that have just started, and the same again after that
   /// is undone. A cache in memory makes the two differ.
   void take_tours() {
-    Requests requests;
+    OrderedUnits requests;
     for (std::size_t load = 1; load <= flows_.loads().size(); ++load) {
       if (flows_.loads()[load - 1].kind == LoadEvidence::Kind::recording) continue;
       requests.push_back(flows_.request(load, load));
@@ -220,7 +220,7 @@ class Recorder {
     return summaries_of(outcome, written_, result.background);
   }
 
-  FlowHistory history_in(const Outcome& outcome, const Requests& requests) {
+  FlowHistory history_in(const Outcome& outcome, const OrderedUnits& requests) {
     FlowHistory history{requests, {}};
     if (is_over()) return history;
     written_.merge(written_objects(outcome, result.background));
@@ -237,7 +237,7 @@ class Recorder {
 
   /// The same request on another object, which a rival may need.
   void add_variant(const OrderedUnit& request) {
-    const Requests alone{request};
+    const OrderedUnits alone{request};
     const FlowHistory history = history_in(run(flows_.scenario_of(flows_.order_of(alone))), alone);
     for (std::size_t i = 0; !is_over() && i < history.flows[0].size(); ++i) {
       known_[{request.load, i}].add(std::array{&history.flows[0][i]}, 0,
@@ -247,8 +247,8 @@ class Recorder {
   }
 
   /// An example for each unit of the request's flow; none if the recording is over.
-  std::vector<Example> examples_after(const Requests& state, const OrderedUnit& request) {
-    Requests requests = state;
+  std::vector<Example> examples_after(const OrderedUnits& state, const OrderedUnit& request) {
+    OrderedUnits requests = state;
     requests.push_back(request);
     const Outcome outcome = run_and_watch(flows_.order_of(requests, state.size()));
     std::vector<Example> examples;
@@ -262,7 +262,7 @@ class Recorder {
 
   /// The last request that a refused one needs has caused that refusal.
   void add_recorded(const OrderedUnit& request) {
-    const Requests state = flows_.state_of(request);
+    const OrderedUnits state = flows_.state_of(request);
     std::vector<Example> examples = examples_after(state, request);
     if (!examples.empty() && !examples.front().summary.has_succeeded && !state.empty()) {
       const std::vector<Example> causes =
@@ -272,7 +272,7 @@ class Recorder {
     std::ranges::move(examples, std::back_inserter(result.examples));
   }
 
-  void learn_from(Requests requests, bool is_watched) {
+  void learn_from(OrderedUnits requests, bool is_watched) {
     for (OrderedUnit& request : requests) request.node = flows_.request(request.load, 1).node;
     const Order order = flows_.order_of(requests);
     const FlowHistory history =
@@ -331,7 +331,7 @@ class Recorder {
                       history.requests[place.flow],
                       place.position,
                       history.flows[place.flow][place.position]};
-      Requests requests;
+      OrderedUnits requests;
       for (const std::size_t flow : state) requests.push_back(history.requests[flow]);
       example.state = requests;
       requests.push_back(example.request);
@@ -389,7 +389,7 @@ bool Recording::needs_fresh_run(const Scenario& scenario) const {
 
 void finish_one_time_work(const Recording& recording, const Flows& flows, Experiments& batch) {
   for (const std::size_t load : std::views::keys(recording.one_time_work)) {
-    Requests requests = flows.state_of(flows.request(load, 1));
+    OrderedUnits requests = flows.state_of(flows.request(load, 1));
     OrderedUnit& request = requests.emplace_back(flows.request(load, 1));
     for (const std::string& replica : flows.replicas_for(request)) {
       request.node = replica;

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/gap.hpp"
+#include "findings/gap.hpp"
 #include "harness/directed/data_comparison.hpp"
 #include "harness/directed/races/flows.hpp"
 #include "harness/directed/races/unit_summary.hpp"

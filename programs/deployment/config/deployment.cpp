@@ -12,7 +12,7 @@
 
 #include "core/digest.hpp"
 #include "core/program_settings.hpp"
-#include "core/suggest.hpp"
+#include "formats/text/suggest.hpp"
 #include "programs/deployment/config/read_groups.hpp"
 #include "programs/deployment/config/read_traffic.hpp"
 #include "programs/deployment/config/secrets.hpp"

@@ -8,9 +8,9 @@
 #include <span>
 #include <sstream>
 
-#include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
+#include "formats/text/suggest.hpp"
 #include "programs/deployment/config/compose/compose_groups.hpp"
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/config/read_cluster.hpp"

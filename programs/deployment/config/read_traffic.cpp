@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "core/suggest.hpp"
 #include "formats/protocols/values.hpp"
+#include "formats/text/suggest.hpp"
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/text.hpp"
 

@@ -8,9 +8,9 @@
 #include <map>
 #include <mutex>
 
-#include "core/toml.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "formats/syntax/toml.hpp"
 #include "formats/syntax/toml_depth.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/text.hpp"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "core/suggest.hpp"
 #include "formats/syntax/toml_depth.hpp"
+#include "formats/text/suggest.hpp"
 
 namespace lockstep::deployment {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/time.hpp"
-#include "core/toml.hpp"
+#include "formats/syntax/toml.hpp"
 #include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep::deployment {

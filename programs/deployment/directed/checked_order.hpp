@@ -1,8 +1,8 @@
 #pragma once
 // Checks that an order fits its deployment.
 
-#include "core/guests.hpp"
 #include "core/order.hpp"
+#include "env/guests.hpp"
 #include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep::deployment {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/guests.hpp"
 #include "core/unit_log.hpp"
+#include "env/guests.hpp"
 #include "programs/deployment/directed/changed_data.hpp"
 #include "programs/deployment/directed/job_turns.hpp"
 #include "programs/deployment/load/load_generator.hpp"

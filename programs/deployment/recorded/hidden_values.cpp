@@ -6,7 +6,7 @@
 #include <ranges>
 #include <set>
 
-#include "core/secret_fields.hpp"
+#include "formats/protocols/secret_fields.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/recorded/request_values.hpp"

@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "core/program_settings.hpp"
-#include "core/suggest.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/suggest.hpp"
 #include "programs/deployment/config/read_cluster.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "core/outcome.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 

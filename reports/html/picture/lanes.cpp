@@ -7,13 +7,13 @@
 
 #include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
-#include "reports/diagnosis/lease_left.hpp"
-#include "reports/diagnosis/servers.hpp"
+#include "findings/diagnosis/lease_left.hpp"
+#include "findings/diagnosis/servers.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/transfer_values.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

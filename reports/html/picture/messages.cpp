@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,7 +6,7 @@
 #include <cctype>
 #include <vector>
 
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 #include "reports/html/html.hpp"
 
 namespace lockstep::reports {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "core/fault_kinds.hpp"
-#include "reports/diagnosis/servers.hpp"
+#include "findings/diagnosis/servers.hpp"
 #include "reports/html/picture/steps.hpp"
 
 namespace lockstep::reports {

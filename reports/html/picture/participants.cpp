@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 namespace {

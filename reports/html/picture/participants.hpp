@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::reports {
 

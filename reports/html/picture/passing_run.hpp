@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 

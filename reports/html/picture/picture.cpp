@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/lanes.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/network_split.hpp"
 #include "reports/html/picture/remarks.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "formats/wording/plain.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

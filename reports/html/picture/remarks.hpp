@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "reports/html/picture/moments.hpp"
 
 namespace lockstep::reports {

@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <string_view>
 
+#include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/violation.hpp"
-#include "reports/diagnosis/blame.hpp"
-#include "reports/diagnosis/late_release.hpp"
-#include "reports/diagnosis/lease_left.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/diagnosis/traced.hpp"
+#include "findings/diagnosis/blame.hpp"
+#include "findings/diagnosis/late_release.hpp"
+#include "findings/diagnosis/lease_left.hpp"
+#include "findings/diagnosis/requested_lease.hpp"
+#include "findings/diagnosis/traced.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/picture/network_split.hpp"
 #include "reports/html/picture/server_grants.hpp"
 #include "reports/html/picture/transfer_values.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

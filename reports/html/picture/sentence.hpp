@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "formats/wording/sentences.hpp"
 #include "reports/html/picture/moments.hpp"
-#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/traced_grant.hpp"
-#include "reports/diagnosis/servers.hpp"
+#include "findings/diagnosis/servers.hpp"
 
 namespace lockstep::reports {
 namespace {

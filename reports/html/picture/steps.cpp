@@ -7,10 +7,11 @@
 #include <span>
 #include <utility>
 
-#include "core/violation.hpp"
-#include "reports/diagnosis/late_release.hpp"
-#include "reports/diagnosis/severity.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
+#include "checker/violation.hpp"
+#include "findings/diagnosis/late_release.hpp"
+#include "findings/diagnosis/severity.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/html/picture/causal_order.hpp"
 #include "reports/html/picture/failover.hpp"
 #include "reports/html/picture/participants.hpp"
@@ -18,7 +19,6 @@
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/waits.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 

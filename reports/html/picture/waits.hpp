@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/record.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "findings/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 

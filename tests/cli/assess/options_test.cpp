@@ -3,7 +3,7 @@
 #include "cli/input/fault_names.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/libraries/columns.hpp"
-#include "core/fault_table.hpp"
+#include "findings/fault_table.hpp"
 #include "harness/matrix/columns.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"

@@ -1,6 +1,6 @@
 // The output of run, sweep and demo: the result comes first, and agrees with the exit code.
 #include "cli/input/saved_scenarios.hpp"
-#include "reports/wording/plain.hpp"
+#include "formats/wording/plain.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -35,7 +35,7 @@ class AnswerFirst : public ScratchFolder {
     const Words lines = lines_of(ran);
     ASSERT_FALSE(lines.empty()) << ran.err;
     EXPECT_LE(lines.size(), 25U) << ran.out;
-    for (const std::string& line : lines) EXPECT_LE(reports::columns(line), 80U) << line;
+    for (const std::string& line : lines) EXPECT_LE(columns(line), 80U) << line;
     const std::string status = split_at(lines.front(), "  ").front();
     EXPECT_THAT(status, testing::AnyOf("PASS", "WARN", "FAIL", "RISK", "UNKNOWN"));
     EXPECT_THAT(lines.back(), StartsWith(status + " "));

@@ -26,7 +26,7 @@ class MisleadingRun : public ScratchFolder {
     options.trace = true;
     outcome = run(scenario, options);
     add_counterfactuals(outcome);
-    story = reports::first_violation(outcome).value_or(reports::Story());
+    story = first_violation(outcome).value_or(Story());
     if (!story.steps.empty()) tests::StoryChecker(outcome, story).expect_matches_record();
   }
   void run_file(const std::string& name) {
@@ -51,12 +51,12 @@ class MisleadingRun : public ScratchFolder {
   }
 
   Outcome outcome;
-  reports::Story story;
+  Story story;
 };
 
 TEST_F(MisleadingRun, BlamesTheMissingExpiryAndNotTheHolder) {
   run_as({"redis-setnx-expire", "--faults", "usual", "--swarm", "--seed", "16"});
-  EXPECT_EQ(story.assumption, reports::Assumption::left_behind_ends);
+  EXPECT_EQ(story.assumption, Assumption::left_behind_ends);
   expect_story("no_expiry");
 }
 
@@ -76,7 +76,7 @@ TEST_F(MisleadingRun, ReportsASuccessfulReleaseOfALostLock) {
 
 TEST_F(MisleadingRun, BlamesTheLostQuorumAndNotASelfDeadlock) {
   run_file("no-quorum-etcd");
-  const std::vector<reports::LeadSpan> leaders = reports::lead_spans(outcome.trace);
+  const std::vector<LeadSpan> leaders = lead_spans(outcome.trace);
   ASSERT_FALSE(leaders.empty());
   EXPECT_LT(leaders.back().to, outcome.record.healed_at) << "nobody has led since";
   EXPECT_THAT(story.headline, HasSubstr(at(outcome.record.leaders.back().to)));
@@ -87,7 +87,7 @@ TEST_F(MisleadingRun, ReportsThatAServerWithoutItsStateRejectsClients) {
   run_file("zk-all-disks-lost");
   ASSERT_FALSE(outcome.record.turned_away.empty());
   const auto is_in_headline = [&](const TurnedAwaySpan& span) {
-    const std::string client = reports::client_name(outcome.record, span.process);
+    const std::string client = client_name(outcome.record, span.process);
     return testing::Value(story.headline, testing::AllOf(HasSubstr(span.server), HasSubstr(client),
                                                          HasSubstr(at(span.from))));
   };
@@ -175,7 +175,7 @@ TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
   run_as({"pg-session-autoreconnect", "--faults", "usual", "--swarm", "--seed", "6"});
   EXPECT_THAT(explanation_of("belief-exclusion"), HasSubstr(at(first(GrantChange::expired).at)));
   std::string text = explanation_of("belief-exclusion");
-  for (const reports::StoryStep& step : story.steps) text += "\n" + step.text;
+  for (const StoryStep& step : story.steps) text += "\n" + step.text;
   expect_cli_golden("stories/connection_ended", text);
 }
 
@@ -183,7 +183,7 @@ TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
   run_as({"row-look-then-take", "--faults", "usual", "--swarm", "--seed", "2"});
   const ServiceEvent end = first(GrantChange::expired);
   EXPECT_THAT(explanation_of("belief-exclusion"),
-              HasSubstr(reports::client_name(outcome.record, end.by)));
+              HasSubstr(client_name(outcome.record, end.by)));
   expect_cli_golden("stories/overwritten_lease", explanation_of("belief-exclusion"));
 }
 

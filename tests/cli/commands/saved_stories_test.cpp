@@ -9,9 +9,9 @@
 
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/output/run_files.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/severity.hpp"
 #include "tests/reports/story_checker.hpp"
 
 namespace lockstep {
@@ -24,13 +24,13 @@ struct ExplainedScenario {
       : outcome(run(bug.scenario, {.trace = true})) {
     outcome.kept_for = bug.about.violates;
     add_counterfactuals(outcome, find_named_scenario(bug.name + "-fixed"));
-    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
-    story = reports::first_violation(outcome).value();
+    diagnosis = diagnose(outcome).value_or(Diagnosis());
+    story = first_violation(outcome).value();
   }
 
   Outcome outcome;
-  reports::Story story;
-  reports::Diagnosis diagnosis;
+  Story story;
+  Diagnosis diagnosis;
 };
 
 class SavedStories : public ::testing::TestWithParam<std::string> {
@@ -44,8 +44,8 @@ class SavedStories : public ::testing::TestWithParam<std::string> {
   }
 
   const Outcome& outcome = explained().outcome;
-  const reports::Story& story = explained().story;
-  const reports::Diagnosis& diagnosis = explained().diagnosis;
+  const Story& story = explained().story;
+  const Diagnosis& diagnosis = explained().diagnosis;
 };
 
 TEST_P(SavedStories, ExplainThePropertyThatTheScenarioViolates) {
@@ -60,7 +60,7 @@ TEST_P(SavedStories, AgreeWithTheRecord) {
 TEST_P(SavedStories, ContainNoRawOperations) {
   EXPECT_NE(story.headline + story.why, "");
   const std::regex raw("(acquire|release|read|write)[^.]*: (invoke|ok|fail|info)$");
-  for (const reports::StoryStep& step : story.steps) {
+  for (const StoryStep& step : story.steps) {
     EXPECT_FALSE(std::regex_search(step.text, raw)) << step.text;
   }
 }
@@ -69,7 +69,7 @@ TEST_P(SavedStories, NameOnlyFaultsThatTheFailureNeeds) {
   for (const std::size_t fault : diagnosis.faults) {
     Scenario without = bug().scenario;
     without.faults.erase(without.faults.begin() + static_cast<std::ptrdiff_t>(fault));
-    EXPECT_THAT(reports::violated_by(run(without)),
+    EXPECT_THAT(violated_by(run(without)),
                 ::testing::Not(::testing::Contains(diagnosis.property)))
         << "without fault " << fault << ": " << diagnosis.cause;
   }
@@ -78,7 +78,7 @@ TEST_P(SavedStories, NameOnlyFaultsThatTheFailureNeeds) {
 TEST_P(SavedStories, SayWhetherTheyFailWithoutFaults) {
   Scenario without = bug().scenario;
   without.faults.clear();
-  const bool fails = std::ranges::count(reports::violated_by(run(without)), diagnosis.property) > 0;
+  const bool fails = std::ranges::count(violated_by(run(without)), diagnosis.property) > 0;
   // A failure that needs its faults may hide a different one that needs none.
   EXPECT_EQ(diagnosis.needs_no_fault, fails && diagnosis.faults.empty()) << diagnosis.cause;
 }
@@ -90,9 +90,9 @@ TEST_P(SavedStories, CallAFixVerifiedOnlyIfItWorks) {
   ASSERT_NE(fixed, nullptr);
   Scenario scenario = fixed->scenario;
   scenario.seed = bug().scenario.seed;
-  const std::vector<std::string> violated = reports::violated_by(run(scenario));
+  const std::vector<std::string> violated = violated_by(run(scenario));
   const bool saves_data =
-      diagnosis.severity == reports::Severity::harm && reports::worst_harm(violated).empty();
+      diagnosis.severity == Severity::harm && worst_harm(violated).empty();
   EXPECT_TRUE(saves_data || std::ranges::count(violated, diagnosis.property) == 0);
 }
 

@@ -2,10 +2,10 @@
 #include <gmock/gmock.h>
 
 #include "backends/backend.hpp"
+#include "findings/diagnosis/story.hpp"
 #include "harness/analysis/counterfactual.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/story.hpp"
 #include "reports/text/summary.hpp"
 #include "tests/cli/output_text.hpp"
 

@@ -1,8 +1,8 @@
 // Runs the examples in each command's help, in a directory that has the files that they name.
 #include "cli/browse/playground_location.hpp"
 #include "cli/grammar/command.hpp"
-#include "core/suggest.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/suggest.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/programs/host_support.hpp"
 #include "tests/sdk/shell.hpp"

@@ -1,8 +1,8 @@
 // The names that races and interruptions get, on an application in memory.
 #include <gmock/gmock.h>
 
+#include "findings/diagnosis/diagnosis.hpp"
 #include "harness/directed/window_search.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
 namespace lockstep::directed {
@@ -12,15 +12,15 @@ using tests::FakeApplication;
 using tests::FakeData;
 using tests::FakeRequest;
 
-reports::Diagnosis diagnosis_of(FakeApplication& app, const Scenario& failing) {
+Diagnosis diagnosis_of(FakeApplication& app, const Scenario& failing) {
   Outcome outcome = app.run_one(failing);
   test_cause(outcome, app);
   EXPECT_TRUE(outcome.experiment);
-  return reports::diagnose(outcome).value();
+  return diagnose(outcome).value();
 }
 
 /// The second request runs before that statement of the first one.
-reports::Diagnosis race_before(const std::string& statement, FakeApplication& app,
+Diagnosis race_before(const std::string& statement, FakeApplication& app,
                                const std::string& server = "cache-1") {
   Order order{.units = {{"app-1", 1, 1, 1}, {"app-2", 2, 1, 2}}, .rivals = 1};
   order.stop = {tests::stop_before(statement, server)};
@@ -36,7 +36,7 @@ std::string lock_gap_before(const std::string& statement,
   });
   app.invariant = [](FakeData data, std::int64_t succeeded) { return data["sum"] == succeeded; };
   app.checked_data = {"sum"};
-  const reports::Diagnosis diagnosis = race_before(statement, app);
+  const Diagnosis diagnosis = race_before(statement, app);
   EXPECT_EQ(diagnosis.anomaly, "lost-update");
   return diagnosis.mechanism;
 }
@@ -153,7 +153,7 @@ TEST(Interruptions, NameTheWriteThatTookEffectAndTheOneThatDidNot) {
   Scenario crash = with_order(FakeApplication::scenario(), {.units = {{"app-1", 1, 1, 1}}});
   crash.faults = {
       {"crash", {"self"}, {.step = tests::point_before("INCR log"), .occurrence = 1}, 500ms}};
-  const reports::Diagnosis diagnosis = diagnosis_of(app, crash);
+  const Diagnosis diagnosis = diagnosis_of(app, crash);
   EXPECT_EQ(diagnosis.anomaly, "interrupted-job");
   EXPECT_THAT(diagnosis.cause,
               testing::HasSubstr("INCR on debits took effect, but its INCR on credits never did"));

@@ -1,9 +1,9 @@
 // How a busy run that breaks an invariant becomes an order of a few requests, and a window.
 #include <gmock/gmock.h>
 
+#include "findings/diagnosis/diagnosis.hpp"
 #include "harness/directed/load_shrinking.hpp"
 #include "harness/directed/window_search.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
 namespace lockstep::directed {
@@ -58,7 +58,7 @@ TEST(LoadShrinking, ALostUpdateNeedsTwoRequests) {
   ASSERT_TRUE(outcome.experiment);
   EXPECT_EQ(outcome.experiment->kind, Experiment::Kind::race);
   EXPECT_EQ(outcome.experiment->differences.at(0).expected, "(value = 2)");
-  EXPECT_EQ(reports::diagnose(outcome).value().anomaly, "lost-update");
+  EXPECT_EQ(diagnose(outcome).value().anomaly, "lost-update");
 }
 
 TEST(LoadShrinking, ItsOrdersDoNotGrowWithTheBusyRun) {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "findings/diagnosis/story.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {
@@ -58,7 +58,7 @@ TEST(DeadThread, InTheRenewerAllowsTwoHoldersUnlessTheHolderChecksItsDeadline) {
 TEST(DeadThread, IsNamedAsTheCause) {
   for (const char* step : {"renewing", "read"}) {
     const Outcome outcome = run(thread_dies("redis-watchdog-notify", step), {.trace = true});
-    const reports::Story story = reports::first_violation(outcome).value_or(reports::Story());
+    const Story story = first_violation(outcome).value_or(Story());
     EXPECT_EQ(story.steps.at(story.decisive.value_or(story.steps.size())).source.of,
               Source::Of::fault)
         << step;

@@ -2,9 +2,9 @@
 #include <fmt/core.h>
 
 #include "cli/input/scenario_source.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/run.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {
@@ -60,7 +60,7 @@ TEST_F(WindowLines, SLOW_AReplayThatDiffersGivesNoneAndSaysWhy) {
   Outcome outcome = run(load_scenario(path("out/scenario.toml")).value(), {.trace = true});
   file("app/main.py", "import time; time.sleep(0.1)\n" + python);
   find_source_lines(outcome);
-  const reports::Diagnosis diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis{});
+  const Diagnosis diagnosis = diagnose(outcome).value_or(Diagnosis{});
   EXPECT_THAT(diagnosis.source_help, testing::HasSubstr("differed"));
   for (const auto& [event, stack] : outcome.stacks) EXPECT_TRUE(stack.frames.empty());
 }

@@ -6,11 +6,11 @@
 #include "cli/assess/recorded/recording_gaps.hpp"
 #include "formats/text/gzip.hpp"
 #include "formats/text/unicode.hpp"
+#include "formats/wording/plain.hpp"
 #include "programs/deployment/load/content_coding.hpp"
 #include "programs/deployment/load/cookie_jar.hpp"
 #include "programs/deployment/text.hpp"
 #include "reports/assess/ledger_gaps.hpp"
-#include "reports/wording/plain.hpp"
 #include "tests/programs/deployment/har_entries.hpp"
 
 namespace lockstep::deployment {
@@ -186,7 +186,7 @@ TEST_F(UnsentLedger, ForbidsAPassAndOffersALineThatKeepsTheOldPatterns) {
   ASSERT_EQ(gaps.size(), 2U);
   EXPECT_TRUE(gaps[0].forbids_pass());
   const std::string line = R"(skip = ["POST /logout", "DELETE /cart"])";
-  EXPECT_THAT(reports::wrapped(gaps[0].remedy, 0, 20), EndsWith(line));
+  EXPECT_THAT(wrapped(gaps[0].remedy, 0, 20), EndsWith(line));
   EXPECT_THAT(gaps[1].remedy,
               EndsWith(R"(skip = ["POST /logout", "https://cdn.test", "https://ads.test"])"));
 }

@@ -43,12 +43,12 @@ class Causes : public testing::Test, protected TestNetwork {
   /// "lost-update/no-lock".
   std::string cause(const std::string& property = "invariants") {
     diagnosis = diagnosis_of(*this, property, outcome);
-    for (const reports::StoryStep& step : diagnosis.evidence) marks.push_back(step.mark);
+    for (const StoryStep& step : diagnosis.evidence) marks.push_back(step.mark);
     return diagnosis.anomaly + "/" + diagnosis.mechanism;
   }
 
   Outcome outcome;
-  reports::Diagnosis diagnosis;
+  Diagnosis diagnosis;
   std::vector<std::string> marks;
 
  private:
@@ -113,7 +113,7 @@ TEST_F(Causes, UpdatesOfDifferentRowsFormNoCycleAndGetNoName) {
   EXPECT_EQ(cause(), "/");
   EXPECT_THAT(diagnosis.fix.text, HasSubstr("Hold one lock"));
   EXPECT_THAT(diagnosis.evidence,
-              Contains(testing::Field(&reports::StoryStep::text, HasSubstr("UPDATE stock"))));
+              Contains(testing::Field(&StoryStep::text, HasSubstr("UPDATE stock"))));
 }
 
 TEST_F(Causes, AProgramThatReadsAgainUnderTheLockIsNotAdvisedToDoSo) {

@@ -2,7 +2,7 @@
 // Diagnoses a conversation that a test has played, as if a run had ended with it.
 
 #include "core/unit_log.hpp"
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "tests/programs/events/test_network.hpp"
 
 namespace lockstep::events {
@@ -36,7 +36,7 @@ inline void add_experiment(Outcome& outcome, EventLog& log) {
 }
 
 /// `outcome` may have faults, deaths and a verdict's time. It gets the events and the violation.
-inline reports::Diagnosis diagnosis_of(TestNetwork& network, const std::string& property,
+inline Diagnosis diagnosis_of(TestNetwork& network, const std::string& property,
                                        Outcome outcome = {}, bool has_experiment = true) {
   Record& record = outcome.record;
   const locks::InferredLocks locks = network.finish(record);
@@ -51,7 +51,7 @@ inline reports::Diagnosis diagnosis_of(TestNetwork& network, const std::string& 
   outcome.verdicts.front().property = property;
   outcome.verdicts.front().status = Status::violated;
   if (has_experiment && property == "invariants") add_experiment(outcome, *log);
-  return reports::diagnose(outcome).value_or(reports::Diagnosis());
+  return diagnose(outcome).value_or(Diagnosis());
 }
 
 }  // namespace lockstep::events

@@ -66,7 +66,7 @@ class RandomProgram : TestNetwork {
       if (edits_.unrelated_lock) use_unrelated_lock(clients_[chosen]);
       wait(next - clock());
     }
-    const reports::Diagnosis diagnosis = diagnosis_of(*this, "invariants");
+    const Diagnosis diagnosis = diagnosis_of(*this, "invariants");
     RC_TAG(diagnosis.anomaly + "/" + diagnosis.mechanism);
     std::string text = diagnosis.cause + diagnosis.fix.text;
     for (std::size_t at = text.find("x_"); at != text.npos; at = text.find("x_")) text.erase(at, 2);

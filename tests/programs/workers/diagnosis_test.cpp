@@ -1,5 +1,5 @@
 // The diagnosis of real programs quotes their commands, file operations and errors.
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 
 #include <gmock/gmock.h>
 
@@ -34,9 +34,9 @@ def work(seconds=1):
     Outcome outcome = run(scenario, {.trace = true});
     outcome.kept_for = {property};
     find_needed_faults(outcome);
-    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
+    diagnosis = diagnose(outcome).value_or(Diagnosis());
     EXPECT_EQ(diagnosis.property, property);
-    for (const reports::StoryStep& step : diagnosis.evidence) {
+    for (const StoryStep& step : diagnosis.evidence) {
       evidence.push_back(step.who + " " + step.text);
     }
   }
@@ -48,7 +48,7 @@ def work(seconds=1):
                                .lasts = lasts});
   }
 
-  reports::Diagnosis diagnosis;
+  Diagnosis diagnosis;
   std::vector<std::string> evidence;
 };
 
@@ -60,7 +60,7 @@ if redis("GET", "job") == "$-1":
     redis("SETEX", "job", 10, me)
     work()
 )");
-  EXPECT_EQ(diagnosis.assumption, reports::Assumption::found_and_taken_at_once);
+  EXPECT_EQ(diagnosis.assumption, Assumption::found_and_taken_at_once);
   EXPECT_THAT(diagnosis.faults, IsEmpty());
   EXPECT_TRUE(diagnosis.needs_no_fault);
   EXPECT_THAT(evidence,
@@ -97,7 +97,7 @@ for turn in range(3):
 TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseInALaterHold) {
   add_fault("gc-pause", "client-1", 2s, 5s);
   diagnose("no-lost-update", leader);
-  EXPECT_NE(diagnosis.assumption, reports::Assumption::granted_first) << diagnosis.cause;
+  EXPECT_NE(diagnosis.assumption, Assumption::granted_first) << diagnosis.cause;
   EXPECT_THAT(diagnosis.cause, HasSubstr("lease"));
 }
 
@@ -130,7 +130,7 @@ time.sleep(0 if me == "client-1" else 0.5)
 redis("SET", "job", me, "NX")
 work()
 )");
-  EXPECT_EQ(diagnosis.assumption, reports::Assumption::granted_first);
+  EXPECT_EQ(diagnosis.assumption, Assumption::granted_first);
   EXPECT_THAT(evidence, Contains("client-2 SET job client-2 NX -> (nil)"));
 }
 
@@ -181,7 +181,7 @@ work()
 if me == "client-1":
     os.rmdir("/dev/shm/shared/job")
 )");
-  EXPECT_EQ(diagnosis.assumption, reports::Assumption::granted_first);
+  EXPECT_EQ(diagnosis.assumption, Assumption::granted_first);
   EXPECT_THAT(evidence, Contains("client-2 mkdir(job) -> EEXIST"));
 }
 

@@ -1,10 +1,10 @@
 // The history of a lock's data is the evidence, also where no cause has a name.
 #include <gmock/gmock.h>
 
+#include "findings/diagnosis/code_excerpts.hpp"
 #include "harness/analysis/counterfactual.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
-#include "reports/diagnosis/code_excerpts.hpp"
 #include "tests/programs/workers/workers.hpp"
 
 namespace lockstep {
@@ -29,9 +29,9 @@ class HistoryOfALock : public Workers {
     outcome.kept_for = {property};
     find_needed_faults(outcome);
     if (wants_lines) find_source_lines(outcome);
-    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
+    diagnosis = diagnose(outcome).value_or(Diagnosis());
     EXPECT_EQ(diagnosis.property, property);
-    for (const reports::StoryStep& step : diagnosis.evidence)
+    for (const StoryStep& step : diagnosis.evidence)
       evidence.push_back(step.who + " " + step.text);
   }
 
@@ -44,7 +44,7 @@ class HistoryOfALock : public Workers {
   }
 
   bool wants_lines = false;
-  reports::Diagnosis diagnosis;
+  Diagnosis diagnosis;
   std::vector<std::string> evidence;
 };
 
@@ -73,7 +73,7 @@ time.sleep(5)
 say("releases")
 )");
   std::vector<std::uint64_t> refusals;
-  for (const reports::StoryStep& step : diagnosis.steps) {
+  for (const StoryStep& step : diagnosis.steps) {
     if (step.text.ends_with("-> (nil)")) refusals.push_back(step.detail.times);
   }
   EXPECT_THAT(refusals, testing::ElementsAre(6));
@@ -176,9 +176,9 @@ say("holds")
 time.sleep(5)
 say("releases")
 )");
-  const std::vector<reports::CodeExcerpt> code = reports::code_excerpts(diagnosis);
+  const std::vector<CodeExcerpt> code = code_excerpts(diagnosis);
   ASSERT_THAT(code, Not(IsEmpty()));
-  EXPECT_EQ(reports::place_of(code[0].line), "mutex.py:2, in reset");
+  EXPECT_EQ(place_of(code[0].line), "mutex.py:2, in reset");
   ASSERT_THAT(code[0].callers, Not(IsEmpty()));
   EXPECT_EQ(code[0].callers.back().text, "mutex.reset()");
 }
@@ -202,8 +202,8 @@ while True:
 )");
   EXPECT_EQ(diagnosis.mechanism, "stopped-asking");
   std::vector<std::string> places;
-  for (const reports::CodeExcerpt& one : reports::code_excerpts(diagnosis))
-    places.push_back(reports::place_of(one.line));
+  for (const CodeExcerpt& one : code_excerpts(diagnosis))
+    places.push_back(place_of(one.line));
   EXPECT_THAT(places, Contains("mutex.py:4, in take_connection"));
 }
 

@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "reports/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
 #include "reports/text/text.hpp"
 #include "tests/programs/workers/workers.hpp"
 
@@ -94,7 +94,7 @@ if os.fstat(file).st_size == 0:
 )");
   Outcome outcome = run(scenario, {.trace = true});
   outcome.kept_for = {"belief-exclusion"};
-  EXPECT_EQ(reports::diagnose(outcome).value_or(reports::Diagnosis()).mechanism, "write-failed");
+  EXPECT_EQ(diagnose(outcome).value_or(Diagnosis()).mechanism, "write-failed");
 }
 
 }  // namespace

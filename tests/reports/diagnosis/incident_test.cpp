@@ -1,8 +1,8 @@
 // Tests which violations are explained as two overlapping holds, and the cause and fix for them.
 #include <gtest/gtest.h>
 
-#include "reports/diagnosis/diagnosis.hpp"
-#include "reports/diagnosis/reason.hpp"
+#include "findings/diagnosis/diagnosis.hpp"
+#include "findings/diagnosis/reason.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

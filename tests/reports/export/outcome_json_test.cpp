@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "reports/diagnosis/blame.hpp"
-#include "reports/diagnosis/severity.hpp"
+#include "findings/diagnosis/blame.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/diagnosis/blame.hpp"
+#include "findings/diagnosis/blame.hpp"
 #include "reports/html/picture/remarks.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/text/summary.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "reports/diagnosis/blame.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/diagnosis/traced.hpp"
+#include "findings/diagnosis/blame.hpp"
+#include "findings/diagnosis/timeline_lanes.hpp"
+#include "findings/diagnosis/traced.hpp"
 #include "reports/html/timeline_data.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/extract.hpp"

@@ -4,10 +4,10 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "findings/diagnosis/story.hpp"
+#include "findings/diagnosis/warnings.hpp"
+#include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 #include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
 #include "tests/support/golden.hpp"

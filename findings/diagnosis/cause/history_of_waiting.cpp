@@ -1,0 +1,192 @@
+// Selects what keeps a lock stuck: the changes that nobody followed up, and what the waiter meets.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "checker/usage/lock_use.hpp"
+#include "findings/diagnosis/cause/lock_history.hpp"
+#include "findings/diagnosis/cause/request_code.hpp"
+#include "findings/diagnosis/code_excerpts.hpp"
+#include "formats/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t most_waiting_threads = 3;
+
+/// The last hold of the lock that the request asks for, or else of any lock.
+std::vector<const Belief*> last_hold_before(const Event& request, const Record& record) {
+  const EventLog& log = *record.events;
+  const LockUses uses = log.grants_of_holds.empty() ? learn_lock_uses(record, log) : LockUses();
+  const std::string* const lock = lock_attempted_by(request, uses);
+  for (std::size_t i = record.beliefs.size(); i-- > 0;) {
+    const bool fits =
+        log.grants_of_holds.empty()
+            ? lock == nullptr || record.beliefs[i].lock == *lock
+            : std::ranges::count(request.locks, log.grants.at(log.grants_of_holds.at(i)).key,
+                                 &LockOperation::lock) > 0;
+    if (fits) return {&record.beliefs[i]};
+  }
+  return {};
+}
+
+/// The change with which the same process goes on after such a change; null if it never does.
+const Event* usual_sequel_in(const EventLog& log, const Event& change) {
+  const std::set<std::string> data = data_of(change);
+  std::map<std::pair<std::string_view, int>, bool> has_changed;  // by process
+  for (const Event& event : log.events) {
+    const std::set<std::string> own = data_of(event);
+    if (!is_change(event) || std::ranges::find_first_of(own, data) == own.end()) continue;
+    const bool is_same = is_same_kind(event, change);
+    if (std::exchange(has_changed[{event.client, event.sender.process}], is_same) && !is_same &&
+        !(event.client == change.client && event.sent > change.sent))
+      return &event;
+  }
+  return nullptr;
+}
+
+class WaitingHistory {
+ public:
+  WaitingHistory(const FailedRun& run, const Event& last,
+                 const std::vector<const Belief*>& holds)
+      : run_(run),
+        record_(run.record()),
+        last_(last),
+        history_{.holds = holds, .data = LockData(record_, holds, &last), .until = never} {}
+
+  LockHistory build() && {
+    for (const Belief* hold : history_.holds) {
+      const Requests lead_up = history_.data.lead_up_to(*hold);
+      history_.from = lead_up.empty() ? hold->from : time_of(*lead_up.front());
+    }
+    for (const FaultSpan& fault : std::views::reverse(record_.faults)) {
+      if (!run_.blame.is_cleared(fault)) add_request_hit_by(fault);
+    }
+    if (const Event* const change = last_such(is_change)) {
+      add_deciding(change, "last change");
+      history_.observation = fmt::format("the last change of the lock's data was {}'s {}",
+                                         change->client, statement_name(*change, run_.log()));
+    }
+    if (!history_.deciding.empty()) add_missing_sequel(*history_.deciding.front());
+    add_deciding(&last_, last_.answered == never ? "no reply" : "last request");
+    add_deciding(last_such([&](const Event& one) {
+      return one.client == last_.client && one.sent >= history_.from && !is_same_kind(one, last_);
+    }));
+    for (const Belief* hold : history_.holds) add_deciding(history_.data.admission_of(*hold));
+    return std::move(history_);
+  }
+
+ private:
+  const Event* last_such(const auto& fits) const {
+    for (const Event* request : std::views::reverse(history_.data.requests())) {
+      if (fits(*request)) return request;
+    }
+    return nullptr;
+  }
+
+  void add_deciding(const Event* request, std::string_view mark = {}) {
+    if (request == nullptr || !history_.marks.try_emplace(request, mark).second) return;
+    history_.deciding.push_back(request);
+    history_.from = std::min(history_.from, time_of(*request));
+  }
+
+  /// What a client had changed last when it died, or a request that failed during the fault.
+  void add_request_hit_by(const FaultSpan& fault) {
+    const std::string& node = fault.targets.front();
+    const WorldTime death = death_between(record_, node, fault.from, fault.to);
+    if (death != never) {
+      add_deciding(last_such([&](const Event& one) {
+                     return one.client == node && one.sent <= death && is_change(one);
+                   }),
+                   "left behind");
+    }
+    for (const Event* request : history_.data.requests()) {
+      const bool was_open =
+          request->sent <= fault.to && finished_at(*request, run_.log()) >= fault.from;
+      const bool has_failed = request->answered == never ||
+                              (request->result.is_error() && request->protocol != Protocol::file);
+      if (was_open && has_failed && may_change(*request) &&
+          (request->client == node || request->server == node))
+        return add_deciding(request, request->answered == never ? "no reply" : "fails");
+    }
+  }
+
+  /// Other turns, also those of the runs without a fault, show what should have come next.
+  void add_missing_sequel(const Event& change) {
+    const WorldTime death = death_between(record_, change.client, change.sent);
+    const bool goes_on = last_such([&](const Event& one) {
+                           return one.client == change.client && one.index > change.index &&
+                                  one.sent <= death && is_change(one);
+                         }) != nullptr;
+    // After a complete turn, a client need not begin another.
+    const bool ends_turn = std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
+      return client_name(record_, hold.process) == change.client && hold.to != never &&
+             hold.to <= change.sent && change.sent - hold.to < 50ms &&
+             hold.end != BeliefEnd::crashed;
+    });
+    if (goes_on || !is_change(change) || (ends_turn && death == never)) return;
+    const Event* sequel = usual_sequel_in(run_.log(), change);
+    for (const Counterfactual& other : run_.outcome.counterfactuals) {
+      if (sequel == nullptr && other.events) sequel = usual_sequel_in(*other.events, change);
+    }
+    if (sequel == nullptr) return;
+    const bool has_sent_it = last_such([&](const Event& one) {
+                               return one.client == change.client && one.index > change.index &&
+                                      one.sent <= death && is_same_kind(one, *sequel);
+                             }) != nullptr;
+    if (has_sent_it) return;
+    const std::string request =
+        sequel->script.empty() ? sequel->shape : "the script that follows in other turns";
+    history_.steps.push_back({.at = (death == never ? time_of(change) : death) + 1ns,
+                              .kind = StepKind::witness,
+                              .who = change.client,
+                              .text = shortened(request, step_columns - 10),
+                              .mark = "never sent",
+                              .importance = Importance::important,
+                              .detail = {.lane = change.client, .request = request}});
+  }
+
+  const FailedRun& run_;
+  const Record& record_;
+  const Event& last_;
+  LockHistory history_;
+};
+
+}  // namespace
+
+LockHistory history_of_waiting(const FailedRun& run, const Event& last) {
+  return WaitingHistory(run, last, last_hold_before(last, run.record())).build();
+}
+
+std::vector<StoryStep> silence_steps(const Outcome& outcome, const std::string& client) {
+  const StoryStep silence{.at = outcome.record.ended_at,
+                          .kind = StepKind::witness,
+                          .who = client,
+                          .text = "still waits",
+                          .mark = "sends nothing",
+                          .flag = StepFlag::silence,
+                          .importance = Importance::essential,
+                          .detail = {.lane = client}};
+  // A thread in a library is more likely to wait for the lock than one in the program's own code.
+  const bool has_library = std::ranges::any_of(outcome.waiting_stacks, [](const CallStack& one) {
+    return one.called > 0 && !one.frames.empty();
+  });
+  std::vector<StoryStep> steps;
+  for (const CallStack& stack : outcome.waiting_stacks) {
+    if (stack.frames.empty() || (has_library && stack.called == 0)) continue;
+    StoryStep step = silence;
+    add_code(stack, step.detail);
+    const std::string& call =
+        stack.standard_call.empty() ? sender_line_of(step).function : stack.standard_call;
+    if (!call.empty()) step.text = "waits in " + call;
+    const auto is_same = [&](const StoryStep& one) {
+      return one.detail.stack == step.detail.stack;
+    };
+    if (steps.size() < most_waiting_threads && std::ranges::none_of(steps, is_same))
+      steps.push_back(std::move(step));
+  }
+  return steps.empty() ? std::vector{silence} : steps;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,420 @@
+#include "findings/diagnosis/cause/units.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include <utility>
+#include "core/experiment.hpp"
+#include "core/row_stores.hpp"
+#include "core/sorting.hpp"
+#include "core/sqlite_event.hpp"
+#include "core/unit_log.hpp"
+#include "core/without_ids.hpp"
+
+namespace lockstep {
+namespace {
+
+/// Simulated programs react to their input within this time.
+constexpr Duration reaction_time = 200us;
+/// A client may poll without end. The limit keeps the grouping linear in the number of events.
+constexpr std::size_t longest_unit = 500;
+
+bool is_work(const EventLog& log, const Event& event) {
+  return log.is_from_application(event) && event.protocol != Protocol::output &&
+         event.action != Event::Action::received && !is_preamble(event);
+}
+
+bool finds_something(const Event& read) {
+  return std::ranges::any_of(read.accesses, &DataAccess::has_effect);
+}
+
+/// Whether the event selects other rows of a table than the unit has selected.
+bool changes_subject(const Unit& unit, const Event& event) {
+  for (const DataAccess& access : event.accesses) {
+    for (const Event* earlier : unit.events) {
+      for (const DataAccess& other : earlier->accesses) {
+        const bool differs = other.object == access.object && !other.where.empty() &&
+                             !access.where.empty() && other.where[0].name == access.where[0].name &&
+                             other.where[0].value.bytes != access.where[0].value.bytes;
+        if (differs) return true;
+      }
+    }
+  }
+  return false;
+}
+
+/// How many of the event's values the HTTP request contains. Short ones would match by chance.
+std::ptrdiff_t values_from(const Event* request, const Event& event) {
+  if (request == nullptr) return 0;
+  const auto is_in_request = [request](const Field& field) {
+    const std::string& value = field.value.bytes;
+    const auto has_value = [&](const Datum& body) {
+      return body.bytes.find(value) != std::string::npos;
+    };
+    return value.size() >= 3 && (request->statement.find(value) != std::string::npos ||
+                                 std::ranges::any_of(request->parameters, has_value));
+  };
+  std::ptrdiff_t count = 0;
+  for (const DataAccess& access : event.accesses)
+    count += std::ranges::count_if(access.where, is_in_request) +
+             std::ranges::count_if(access.values, is_in_request);
+  return count;
+}
+
+/// Event::unit is set only where the run proves it. Every other event continues the open unit of
+/// its process that fits best: by transaction, values, usual order of statements, cause and thread.
+class UnitBuilder {
+ public:
+  UnitBuilder(const Record& record, const std::set<std::string>& lock_keys)
+      : record_(record), log_(*record.events), lock_keys_(lock_keys) {}
+
+  std::vector<Unit> build() && {
+    learn_from_attributed_events();
+    const std::set<std::size_t> directed = add_directed_units();
+    for (const Event& event : log_.events) {
+      const Process server{event.server, event.reader.process};
+      if (event.read != never && !has_thread_per_request_.contains(server)) {
+        open_[server].push_back(unit_of_root(event));
+      }
+      if (!is_work(log_, event) || directed.contains(event.index)) continue;
+      const std::size_t unit = event.unit ? unit_of_root(log_.events[*event.unit]) : infer(event);
+      units_[unit].events.push_back(&event);
+      if (!event.unit) join_with_read(unit, event);
+    }
+    std::erase_if(units_, [](const Unit& unit) { return unit.events.empty(); });
+    return std::move(units_);
+  }
+
+ private:
+  using Process = std::pair<std::string, int>;
+
+  /// Returns their events. A job that had found no work yet shares its events with a later one.
+  std::set<std::size_t> add_directed_units() {
+    std::set<std::size_t> taken;
+    for (std::size_t position = log_.units ? log_.units->units.size() : 0; position-- > 0;) {
+      const UnitRun& run = log_.units->units[position];
+      Unit& unit = units_.emplace_back(Unit{.node = run.node, .position = position});
+      for (const std::size_t index : run.events) {
+        const Event& event = log_.events[index];
+        if (!is_work(log_, event) || !taken.insert(index).second) continue;
+        if (unit.events.empty()) unit.node = event.client;
+        unit.events.push_back(&event);
+        if (event.unit && !log_.is_from_application(log_.events[*event.unit]))
+          unit.request = &log_.events[*event.unit];
+      }
+    }
+    return taken;
+  }
+
+  void learn_from_attributed_events() {
+    std::map<std::size_t, const Event*> previous;  // by unit
+    for (const Event& event : log_.events) {
+      if (!event.unit || !is_work(log_, event)) continue;
+      const Event& root = log_.events[*event.unit];
+      const Event*& before = previous.try_emplace(root.index, &root).first->second;
+      successions_.emplace(before->shape, event.shape);
+      before = &event;
+      if (event.attribution == Attribution::thread && root.protocol == Protocol::http) {
+        has_thread_per_request_.emplace(event.client, event.sender.process);
+      }
+    }
+  }
+
+  std::size_t unit_of_root(const Event& root) {
+    const auto [known, is_new] = roots_.try_emplace(root.index, units_.size());
+    const bool is_request = root.protocol == Protocol::http;
+    if (is_new)
+      units_.push_back({is_request ? root.server : root.client, is_request ? &root : nullptr});
+    return known->second;
+  }
+
+  /// When the unit could send its next event.
+  WorldTime ready_at(const Unit& unit) const {
+    if (unit.events.empty()) return unit.request->read;
+    const Event& last = *unit.events.back();
+    if (!last.connection) return last.sent;
+    return std::min(last.answered, log_.connections[*last.connection].closed);
+  }
+
+  /// Higher is better. The first element is false if the event cannot belong to the unit.
+  auto fit(const Unit& unit, const Event& event) const {
+    const Event& last = unit.events.empty() ? *unit.request : *unit.events.back();
+    const WorldTime ready = ready_at(unit);
+    const bool same_connection = last.connection == event.connection;
+    const bool is_linked = (event.transaction && event.transaction == last.transaction) ||
+                           (same_connection && last.sent == event.sent);
+    const bool is_woken = ready <= event.sent && event.sent - ready < reaction_time;
+    const bool same_thread = last.sender == event.sender || unit.events.empty();
+    const bool is_request = unit.request != nullptr;
+    // Any bytes of an unknown protocol may be a message that needs no reply.
+    const bool is_idle = ready <= event.sent || last.protocol == Protocol::unknown;
+    return std::tuple(is_linked || (is_idle && (is_request || same_thread || is_woken)), is_linked,
+                      values_from(unit.request, event),
+                      is_request && successions_.contains({last.shape, event.shape}),
+                      !is_request || !changes_subject(unit, event), is_woken && same_thread,
+                      !is_request && same_thread && same_connection, is_woken,
+                      is_request ? -ready.time_since_epoch() : Duration::min());
+  }
+
+  /// A loop begins its next turn by acquiring its lock again, or outside a hold with a request that
+  /// it has sent before. A retry does not begin one.
+  bool begins_turn(const Unit& unit, const Event& event) const {
+    if (unit.request != nullptr) return false;
+    const Event& last = *unit.events.back();
+    if (event.transaction && event.transaction == last.transaction) return false;
+    std::map<std::string_view, bool> is_held;  // by the locks that the unit has acquired
+    for (const Event* earlier : unit.events) {
+      for (const LockOperation& lock : earlier->locks) {
+        if (lock.kind == LockOperation::Kind::acquire && lock.succeeded &&
+            lock_keys_.contains(lock.lock)) {
+          is_held[lock.lock] = true;
+        } else if (lock.kind != LockOperation::Kind::check &&
+                   lock.kind != LockOperation::Kind::renew && is_held.contains(lock.lock)) {
+          is_held[lock.lock] = false;
+        }
+      }
+    }
+    for (const LockOperation& lock : event.locks) {
+      if (lock.kind == LockOperation::Kind::acquire && is_held.contains(lock.lock)) return true;
+    }
+    if (std::ranges::any_of(is_held, [](const auto& lock) { return lock.second; })) return false;
+    const bool only_waits = last.shape == event.shape &&
+                            std::ranges::none_of(last.accesses, [](const DataAccess& access) {
+                              return access.writes() && access.has_effect;
+                            });
+    return !only_waits && std::ranges::any_of(unit.events, [&](const Event* earlier) {
+      // A read that now finds something may fetch what the unit has just claimed.
+      const bool fetches = event.action == Event::Action::read && finds_something(event) &&
+                           !finds_something(*earlier);
+      return earlier->shape == event.shape && !fetches;
+    });
+  }
+
+  /// Such a read belongs to the next turn if that begins right after it.
+  static void move_repeated_read(Unit& from, Unit& to) {
+    const Event* const last = from.events.back();
+    const bool is_repeated = std::ranges::count(from.events, last->shape, &Event::shape) > 1;
+    if (last->action != Event::Action::read || !is_repeated || !finds_something(*last)) return;
+    to.events.push_back(last);
+    from.events.pop_back();
+  }
+
+  /// A write belongs to the turn in which its loop has read the object, so the turns since then are
+  /// only an inner loop.
+  void join_with_read(std::size_t current, const Event& write) {
+    if (write.accesses.size() != 1 || !write.accesses[0].writes() ||
+        lock_keys_.contains(write.accesses[0].object))
+      return;
+    std::vector<const Event*> joined;  // backwards
+    std::vector<std::size_t> turns;
+    for (std::size_t turn = current; joined.size() < longest_unit;) {
+      const std::vector<const Event*>& events = units_[turn].events;
+      turns.push_back(turn);
+      joined.insert(joined.end(), events.rbegin(), events.rend());
+      const auto last_use = std::ranges::find_if(joined.begin() + 1, joined.end(), [&](auto* one) {
+        return std::ranges::count(one->accesses, write.accesses[0].object, &DataAccess::object) > 0;
+      });
+      const auto previous = previous_turn_.find(turn);
+      if (last_use == joined.end() && previous != previous_turn_.end()) {
+        turn = previous->second;
+        continue;
+      }
+      if (last_use == joined.end() || turn == current) return;
+      if ((*last_use)->action != Event::Action::read || !finds_something(**last_use)) return;
+      for (const std::size_t each : turns) units_[each].events.clear();
+      units_[current].events.assign(joined.rbegin(), joined.rend());
+      previous_turn_.erase(current);
+      return;
+    }
+  }
+
+  std::size_t infer(const Event& event) {
+    std::vector<std::size_t>& open = open_[{event.client, event.sender.process}];
+    std::erase_if(open, [&](std::size_t index) {
+      const Unit& unit = units_[index];
+      const Event& first = unit.request != nullptr ? *unit.request : *unit.events.back();
+      return (unit.request != nullptr && first.replied < event.sent) ||
+             death_between(record_, unit.node, first.sent, event.sent) != never;
+    });
+    std::size_t* best = nullptr;
+    int rivals = 0;
+    for (std::size_t& index : open) {
+      const auto score = fit(units_[index], event);
+      if (!std::get<0>(score)) continue;
+      ++rivals;
+      if (best == nullptr || score > fit(units_[*best], event)) best = &index;
+    }
+    const bool is_too_long = best != nullptr && units_[*best].events.size() == longest_unit;
+    if (best != nullptr && !is_too_long && !begins_turn(units_[*best], event)) {
+      Unit& unit = units_[*best];
+      if (rivals > 1 && !std::get<1>(fit(unit, event))) unit.is_certain = false;
+      return *best;
+    }
+    units_.push_back({event.client});
+    if (best != nullptr && units_[*best].request == nullptr)
+      previous_turn_[units_.size() - 1] = *best;
+    if (best != nullptr && event.action != Event::Action::read)
+      move_repeated_read(units_[*best], units_.back());
+    (best != nullptr ? *best : open.emplace_back()) = units_.size() - 1;
+    return units_.size() - 1;
+  }
+
+  const Record& record_;
+  const EventLog& log_;
+  const std::set<std::string>& lock_keys_;
+  std::vector<Unit> units_;
+  std::map<std::size_t, std::size_t> roots_;  // the units, by Event::unit
+  std::map<Process, std::vector<std::size_t>> open_;
+  std::map<std::size_t, std::size_t> previous_turn_;
+  std::set<std::pair<std::string_view, std::string_view>> successions_;  // of shapes
+  std::set<Process> has_thread_per_request_;
+};
+
+/// REPEATABLE READ, which is MySQL's default, reads what was committed at the first read of the
+/// transaction. A statement that also writes has read before it waited for its commit.
+WorldTime snapshot_of(const Event& read, const Unit& unit) {
+  if (!has_rows(read.protocol)) return read.replied;
+  if (read.action == Event::Action::write) return read.sent;
+  const bool is_mysql = read.protocol == Protocol::mysql;
+  const bool repeats = read.isolation >= Isolation::repeatable_read ||
+                       (is_mysql && read.isolation == Isolation::unknown);
+  if (!repeats || !read.locks.empty()) return read.replied;
+  const Event& first = **std::ranges::find_if(unit.events, [&](const Event* one) {
+    const bool is_plain_read = one->action == Event::Action::read && one->locks.empty();
+    return one == &read || (one->transaction == read.transaction && (!is_mysql || is_plain_read));
+  });
+  return first.locks.empty() ? first.replied : first.sent;
+}
+
+/// A write to SQLite begins with a read of the file, which is atomic with it.
+bool begins_sqlite_write(const Event& read, const Unit& unit) {
+  const auto next = std::next(std::ranges::find(unit.events, &read));
+  return is_sqlite(read) && next != unit.events.end() && is_sqlite(**next) &&
+         (*next)->name == "LOCK" && (*next)->sent - read.sent < 10ms;
+}
+
+void add_touches(Unit& unit, const Event& event, const EventLog& log,
+                 const std::set<std::string>& lock_keys) {
+  const std::string store = event.connection
+                                ? log.connections[*event.connection].store + "/" + event.database
+                                : event.database;
+  const bool is_lease_row =
+      std::ranges::count(event.locks, LockOperation::Scope::row, &LockOperation::scope) > 0;
+  // An HTTP call may have taken effect although its reply was lost, or is a gateway's error.
+  const bool was_served = event.read != never && !event.result.code.starts_with('4');
+  for (const DataAccess& access : event.accesses) {
+    Touch touch{&event, &access, store, time_of(event),
+                is_lease_row || (!has_rows(event.protocol) && lock_keys.contains(access.object))};
+    const bool is_committed = event.committed_by || event.protocol == Protocol::file;
+    const bool has_answer = event.result.is_ok() || event.protocol == Protocol::file;
+    if (has_answer && !begins_sqlite_write(event, unit) &&
+        (!access.writes() || (access.kind == DataAccess::Kind::take && access.has_effect))) {
+      unit.reads.push_back(touch);
+      unit.reads.back().at = snapshot_of(event, unit);
+    }
+    const bool is_expiry = access.kind == DataAccess::Kind::expire;
+    if (is_expiry && is_committed && access.has_effect) unit.expiries.push_back(touch);
+    if (!access.writes() || is_expiry) continue;
+    if (event.committed_by) touch.at = time_of(log.events[*event.committed_by]);
+    if (was_served || (is_committed && access.has_effect)) {
+      unit.writes.push_back(touch);
+    } else if (is_committed) {
+      unit.misses.push_back(touch);
+    }
+  }
+}
+
+/// A single request gives a worker one job, so what its other threads do meanwhile is a part of it.
+void merge_nested_units(std::vector<Unit>& units) {
+  std::map<std::string, Unit*> latest;  // by node
+  sort_stably_by(units, [](const Unit& unit) { return unit.events.front()->index; });
+  for (Unit& unit : units) {
+    if (unit.position || unit.request != nullptr) continue;
+    Unit*& outer = latest[unit.node];
+    if (outer == nullptr || outer->events.back()->index < unit.events.back()->index) {
+      outer = &unit;
+      continue;
+    }
+    std::ranges::copy(std::exchange(unit.events, {}), std::back_inserter(outer->events));
+    sort_stably_by(outer->events, &Event::index);
+  }
+  std::erase_if(units, [](const Unit& unit) { return unit.events.empty(); });
+}
+
+}  // namespace
+
+std::vector<Unit> units_of(const Record& record) {
+  if (!record.events) return {};
+  const EventLog& log = *record.events;
+  // A key that is never released is a marker, and so it is data.
+  std::set<std::string> lock_keys;
+  for (const ObservedGrant& grant : log.grants) {
+    if (grant.hold.release) lock_keys.insert(grant.key);
+  }
+  std::vector<Unit> units = UnitBuilder(record, lock_keys).build();
+  if (log.units && log.units->units.size() == 1) merge_nested_units(units);
+  for (Unit& unit : units) {
+    unit.from =
+        std::min(unit.request != nullptr ? unit.request->sent : never, unit.events.front()->sent);
+    for (const Event* event : unit.events) {
+      unit.to = std::max(unit.to, time_of(*event));
+      add_touches(unit, *event, log, lock_keys);
+    }
+  }
+  sort_stably_by(units, &Unit::from);
+  return units;
+}
+
+std::string data_name_of(const Touch& touch) {
+  return without_ids(touch.event->protocol == Protocol::http ? touch.event->server
+                                                             : touch.object());
+}
+
+std::set<std::string> damaged_objects(const Outcome& outcome) {
+  const EventLog& log = *outcome.record.events;
+  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
+  const auto broken = static_cast<std::size_t>(
+      std::ranges::find(results, Status::violated, &InvariantResult::status) - results.begin());
+  std::set<std::string> objects;
+  if (broken < log.invariants.size()) {
+    for (const std::string& object : log.invariants[broken].objects)
+      objects.insert(without_ids(object));
+  } else if (outcome.experiment) {
+    for (const DataDifference& one : outcome.experiment->differences)
+      objects.insert(without_ids(one.object));
+  }
+  const EventLog& complete = outcome.experiment && outcome.experiment->control.record.events
+                                 ? *outcome.experiment->control.record.events
+                                 : log;
+  const bool is_used = std::ranges::any_of(complete.events, [&](const Event& event) {
+    return complete.is_from_application(event) &&
+           std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
+             return objects.contains(data_name_of({&event, &access}));
+           });
+  });
+  return is_used ? objects : std::set<std::string>();
+}
+
+const Unit* unit_at(const std::vector<Unit>& units, std::size_t position) {
+  const auto found = std::ranges::find(units, std::optional(position), &Unit::position);
+  return found == units.end() ? nullptr : &*found;
+}
+
+const Unit* unit_with(const std::vector<Unit>& units, const Event& event) {
+  const auto found = std::ranges::find_if(
+      units, [&](const Unit& unit) { return std::ranges::count(unit.events, &event) > 0; });
+  return found == units.end() ? nullptr : &*found;
+}
+
+WorldTime death_between(const Record& record, const std::string& node, WorldTime from,
+                        WorldTime to) {
+  const auto span = std::ranges::find_if(record.nodes, [&](const NodeSpan& one) {
+    return one.node == node && one.from >= from && one.from <= to && one.state != "up" &&
+           one.state != "paused";
+  });
+  return span == record.nodes.end() ? never : span->from;
+}
+
+}  // namespace lockstep

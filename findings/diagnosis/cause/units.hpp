@@ -1,0 +1,62 @@
+#pragma once
+// Groups the events of real programs into units of work: requests, jobs, and the turns of a loop.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+#include "core/outcome.hpp"
+
+namespace lockstep {
+
+/// One access to data, with the time at which it took place in the store.
+struct Touch {
+  const Event* event = nullptr;
+  const DataAccess* access = nullptr;
+  std::string store{};      // with its database
+  WorldTime at{};           // a read's snapshot, or when others could see a write
+  bool is_locking = false;  // The object is a lock, and not data.
+
+  const std::string& object() const { return access->object; }
+};
+
+struct Unit {
+  std::string node;
+  const Event* request = nullptr;  // the HTTP request that it serves, if any
+  std::vector<const Event*> events{};
+  /// False if its events were matched by their order, because its process interleaves several.
+  bool is_certain = true;
+  std::vector<Touch> reads{};
+  std::vector<Touch> writes{};  // that took effect
+  std::vector<Touch> misses{};  // writes that found nothing to change
+  std::vector<Touch> expiries{};
+  WorldTime from{};
+  WorldTime to{};
+  std::optional<std::size_t> position{};  // in UnitLog::units
+};
+
+/// In the order of their beginnings. They point into the record's events.
+std::vector<Unit> units_of(const Record& record);
+
+/// The table, the key without its IDs, or the server of an HTTP call.
+std::string data_name_of(const Touch& touch);
+/// The names of what the failed invariant reads, or of what differs from the serial orders. It is
+/// empty if the application uses none of that, as with a view.
+std::set<std::string> damaged_objects(const Outcome& outcome);
+
+/// The unit at this position of a directed run; null if it sent nothing.
+const Unit* unit_at(const std::vector<Unit>& units, std::size_t position);
+/// The unit that has the event; null if there is none.
+const Unit* unit_with(const std::vector<Unit>& units, const Event& event);
+
+/// When the server executed it, or else when it was sent.
+inline WorldTime time_of(const Event& event) {
+  return event.replied == never ? event.sent : event.replied;
+}
+
+/// When the node's programs first died in [from, to]; `never` if they did not.
+WorldTime death_between(const Record& record, const std::string& node, WorldTime from,
+                        WorldTime to = never);
+
+}  // namespace lockstep

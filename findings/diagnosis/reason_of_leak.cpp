@@ -1,0 +1,38 @@
+#include "findings/diagnosis/reason_of_leak.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "core/fault_kinds.hpp"
+#include "formats/wording/sentences.hpp"
+
+namespace lockstep {
+
+Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitLeak& leak) {
+  const Record& record = outcome.record;
+  const Blame blame(outcome, failure);
+  Reason reason{.clause = fmt::format(
+                    "the semaphore {} lost {} of {} permits: {} waited {} for one that nobody held",
+                    leak.lock, leak.permits - leak.held, leak.permits, leak.waiter,
+                    format_rounded(leak.until - leak.since)),
+                .title = "Permits leaked",
+                .fix_kind = FixKind::none,
+                .anomaly = "permit-leak"};
+  const bool needs_crash = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
+    return (fault.kind == FaultKindId::crash || fault.kind == FaultKindId::sigterm) &&
+           blame.is_needed(fault) &&
+           std::ranges::count(record.processes, fault.targets.front()) > 0;
+  });
+  if (needs_crash) {
+    reason.assumption = Assumption::left_behind_ends;
+    reason.fix =
+        "Give each permit its own entry with an owner and an expiry. If it has a longer lease "
+        "than this wait, declare that with --set lease=.";
+  } else if (blame.needs_no_fault()) {
+    reason.fix = "Check the declared number of permits, and release the permit on every path.";
+  }
+  return reason;
+}
+
+}  // namespace lockstep
