@@ -43,7 +43,7 @@ sql = "SELECT true"
 """
 PAUSE = f"""
 [[faults]]
-kind = "gc-pause"
+kind = "pause"
 targets = ["app-1"]
 at = "{PAUSE_AT}s"
 lasts = "{PAUSE_FOR}s"

@@ -38,8 +38,8 @@ void minimal_scenario(benchmark::State& state) {
 }
 BENCHMARK(minimal_scenario)->Unit(benchmark::kMicrosecond);
 
-/// What `lockstep sweep redlock --clients 5 --faults gc-pause,clock-drift,loss --strategy random`
-/// draws, with twenty acquisitions: operations=4, work_max=20ms, think_max=1s.
+/// What `lockstep sweep redlock --clients 5 --faults pause,clock-drift,packet-loss --strategy
+/// random` draws, with twenty acquisitions: operations=4, work_max=20ms, think_max=1s.
 DrawOptions five_servers() {
   DrawOptions options;
   options.base.lock = "redlock";
@@ -49,7 +49,7 @@ DrawOptions five_servers() {
   work.put("operations", std::int64_t{4});
   work.put("work_max", Duration(20ms));
   work.put("think_max", Duration(1s));
-  options.faults = {"gc-pause", "clock-drift", "loss"};
+  options.faults = {"pause", "clock-drift", "packet-loss"};
   options.swarm = options.aim = false;
   return options;
 }

@@ -9,7 +9,7 @@ TIMEFORMAT='%U %S'
 
 # seconds PROGRAM LOCK RUNS: prints the CPU time of one sweep.
 seconds() {
-  { time "$1" sweep "$2" --runs "$3" --faults gc-pause,partition --no-shrink -j 1 -q >/dev/null 2>&1 ||
+  { time "$1" sweep "$2" --runs "$3" --faults pause,partition --no-shrink -j 1 -q >/dev/null 2>&1 ||
     [[ $? == 1 ]]; } 2>&1 | awk '{ print $1 + $2 }'
 }
 

@@ -9,15 +9,15 @@
 namespace lockstep {
 
 enum class FaultKindId : std::uint8_t {
-  gc_pause,
+  pause,
   crash,
   power_loss,
   state_loss,
   clock_jump,
   clock_drift,
   partition,
-  delay,
-  loss,
+  message_delay,
+  packet_loss,
   duplicate,
   reorder,
   dead_thread,
@@ -30,22 +30,17 @@ enum class FaultKindId : std::uint8_t {
   sql_error,
   http_error,
   disk_error,
-  membership
+  membership,
+  gc_pause = pause  // TEMPORARY
 };
 
 /// In the order of FaultKindId.
-inline constexpr auto fault_kind_names =
-    std::to_array<std::string_view>({"gc-pause",    "crash",
-                                     "power-loss",  "state-loss",
-                                     "clock-jump",  "clock-drift",
-                                     "partition",   "delay",
-                                     "loss",        "duplicate",
-                                     "reorder",     "dead-thread",
-                                     "sigterm",     "connection-reset",
-                                     "redis-error", "release-race",
-                                     "slow-disk",   "process-pause",
-                                     "sql-error",   "http-error",
-                                     "disk-error",  "membership"});
+inline constexpr auto fault_kind_names = std::to_array<std::string_view>(
+    {"pause",        "crash",       "power-loss",    "state-loss",       "clock-jump",
+     "clock-drift",  "partition",   "message-delay", "packet-loss",      "duplicate",
+     "reorder",      "dead-thread", "sigterm",       "connection-reset", "redis-error",
+     "release-race", "slow-disk",   "process-pause", "sql-error",        "http-error",
+     "disk-error",   "membership"});
 
 constexpr std::string_view name_of(FaultKindId id) {
   return fault_kind_names.at(static_cast<std::size_t>(id));
@@ -66,6 +61,34 @@ constexpr bool fails_a_call(std::string_view kind) {
   return kind == FaultKindId::redis_error || kind == FaultKindId::sql_error ||
          kind == FaultKindId::http_error || kind == FaultKindId::disk_error ||
          kind == FaultKindId::connection_reset;
+}
+
+/// A kind that has one name if it hits a client, and another if it hits a server.
+struct NamesByTarget {
+  std::string_view kind;
+  std::string_view client;
+  std::string_view server;
+};
+
+inline constexpr NamesByTarget names_by_target[] = {
+    {"pause", "pause", "server-pause"},
+    {"crash", "client-crash", "server-restart"},
+    {"clock-jump", "client-clock-jump", "server-clock-jump"}};
+
+/// The name that users see for a fault of this kind. Most kinds have no other name than their own.
+constexpr std::string_view name_of_kind(std::string_view kind, bool hits_client) {
+  for (const NamesByTarget& names : names_by_target) {
+    if (names.kind == kind) return hits_client ? names.client : names.server;
+  }
+  return kind;
+}
+
+/// The inverse of name_of_kind(). It returns any other text as it is.
+constexpr std::string_view kind_named(std::string_view name) {
+  for (const NamesByTarget& names : names_by_target) {
+    if (names.client == name || names.server == name) return names.kind;
+  }
+  return name;
 }
 
 }  // namespace lockstep

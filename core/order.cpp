@@ -168,8 +168,8 @@ Duration length_of_faults_at_stop(const Scenario& scenario) {
   for (const Fault& fault : scenario.faults) {
     if (fault.when.step != stop_step) continue;
     // A message is delayed by at least half of the amount.
-    length = std::max(length,
-                      fault.kind == FaultKindId::delay ? Duration(fault.amount) / 2 : fault.lasts);
+    length = std::max(length, fault.kind == FaultKindId::message_delay ? Duration(fault.amount) / 2
+                                                                       : fault.lasts);
   }
   return length;
 }

@@ -1,7 +1,5 @@
 #include "core/scenario.hpp"
 
-#include "core/resource_alias.hpp"
-
 namespace lockstep {
 namespace {
 
@@ -11,13 +9,14 @@ struct PolicyName {
   std::string_view meaning;
 };
 constexpr PolicyName policies[] = {
-    {ResourcePolicy::none, "RP0", "the resource accepts every write"},
-    {ResourcePolicy::fence_writes, "RP1", "the resource rejects writes with an old fencing token"},
-    {ResourcePolicy::fence_all, "RP2",
+    {ResourcePolicy::none, "unfenced", "the resource accepts every write"},
+    {ResourcePolicy::fence_writes, "fence-writes",
+     "the resource rejects writes with an old fencing token"},
+    {ResourcePolicy::fence_all, "fence-all",
      "the resource rejects reads and writes with an old fencing token"},
-    {ResourcePolicy::compare_version, "RP3",
+    {ResourcePolicy::compare_version, "compare-version",
      "the resource rejects a write based on an old version (compare-and-set)"},
-    {ResourcePolicy::same_store, "RP4",
+    {ResourcePolicy::same_store, "same-store",
      "the resource checks the lock and writes in one transaction"},
 };
 
@@ -39,7 +38,7 @@ std::string_view meaning_of(ResourcePolicy policy) {
 
 std::optional<ResourcePolicy> resource_policy_named(std::string_view name) {
   for (const PolicyName& p : policies) {
-    if (p.name == name || alias_of(p.policy) == name) return p.policy;
+    if (p.name == name) return p.policy;
   }
   return std::nullopt;
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "core/fault_kinds.hpp"
 #include "findings/tolerance.hpp"
 
 namespace lockstep {
@@ -73,7 +74,7 @@ struct FaultType {
 inline constexpr auto fault_table = std::to_array<FaultType>({
     {FaultId::pause, "pause", Stress::delay, Precondition::rival_meanwhile,
      "a client pauses beyond its lease",
-     {"gc-pause", "client-pause", "pause", "gc-pause"}},
+     {"pause", "client-pause", "pause", "pause"}},
     {FaultId::long_work, "long-work", Stress::delay, Precondition::rival_meanwhile,
      "work outlasts the lease",
      {"long-work", "long-work", "work"}},
@@ -82,19 +83,19 @@ inline constexpr auto fault_table = std::to_array<FaultType>({
      {"partition", "client-partition,one-way-partition", "cut"}},
     {FaultId::delayed_write, "delayed-write", Stress::delay, Precondition::none,
      "a write arrives after the lease",
-     {"delay", "delayed-write", ""}},
+     {"message-delay", "delayed-write", ""}},
     {FaultId::late_reply, "late-reply", Stress::delay, Precondition::none,
      "a reply arrives late",
-     {"delay", "slow-acquire-reply", ""}},
+     {"message-delay", "slow-acquire-reply", ""}},
     {FaultId::late_release, "late-release", Stress::delay, Precondition::rival_meanwhile,
      "a release arrives after the lease",
-     {"gc-pause", "client-pause", "pause"}},
+     {"pause", "client-pause", "pause"}},
     {FaultId::connection_reset, "connection-reset", Stress::reset, Precondition::call_met_it,
      "a connection is reset",
      {"connection-reset", "", "reset"}},
     {FaultId::packet_loss, "packet-loss", Stress::packet_loss, Precondition::none,
      "packets are lost",
-     {"loss", "loss-with-retry", "network", "loss-and-delay"}},
+     {"packet-loss", "loss-with-retry", "network", "loss-and-delay"}},
     {FaultId::redis_error, "redis-error", Stress::failed_call, Precondition::call_met_it,
      "Redis answers with errors",
      {"redis-error", "", ""}},
@@ -118,7 +119,7 @@ inline constexpr auto fault_table = std::to_array<FaultType>({
      {"crash,power-loss", "server-restart", "restart"}},
     {FaultId::server_pause, "server-pause", Stress::delay, Precondition::none,
      "a server pauses",
-     {"gc-pause", "", "", "process-pause"}},
+     {"pause", "", "", "process-pause"}},
     {FaultId::server_partition, "server-partition", Stress::delay, Precondition::none,
      "servers cannot reach each other",
      {"partition", "", ""}},
@@ -145,7 +146,7 @@ inline constexpr auto fault_table = std::to_array<FaultType>({
      {"clock-drift", "small-drift,large-drift", ""}},
     {FaultId::message_delay, "message-delay", Stress::none, Precondition::none,
      "messages are delayed",
-     {"delay", "slow-network", "network", "loss-and-delay"}},
+     {"message-delay", "slow-network", "network", "loss-and-delay"}},
     {FaultId::client_crash, "client-crash", Stress::none, Precondition::later_attempt,
      "a client crashes",
      {"crash", "client-crash", "crash"}},
@@ -168,18 +169,6 @@ static_assert(std::ranges::all_of(fault_table,
 
 constexpr std::string_view name_of(FaultId id) {
   return fault_type(id).name;
-}
-
-/// The name for a fault of this kind in a scenario. A kind that has no other name keeps its own.
-constexpr std::string_view name_of_kind(std::string_view kind, bool hits_client) {
-  if (kind == "gc-pause" || kind == "process-pause")
-    return name_of(hits_client ? FaultId::pause : FaultId::server_pause);
-  if (kind == "crash" || kind == "power-loss")
-    return name_of(hits_client ? FaultId::client_crash : FaultId::server_restart);
-  if (kind == "clock-jump")
-    return name_of(hits_client ? FaultId::client_clock_jump : FaultId::server_clock_jump);
-  if (kind == "delay") return name_of(FaultId::message_delay);
-  return kind == "loss" ? name_of(FaultId::packet_loss) : kind;
 }
 
 /// Returns null if no fault has this name. Aliases do not count.

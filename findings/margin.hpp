@@ -27,17 +27,18 @@ inline constexpr auto fault_scales = [] {
   using enum FaultScale::Size;
   // clang-format off
   return std::to_array<FaultScale>({
-      {FaultId::pause, "gc-pause", length, "a pause of {}", "a client pauses for over {}"},
-      {FaultId::long_work, "delay", work, "{} of work", "work takes over {}"},
+      {FaultId::pause, "pause", length, "a pause of {}", "a client pauses for over {}"},
+      {FaultId::long_work, "message-delay", work, "{} of work", "work takes over {}"},
       {FaultId::partition, "partition", length, "a partition of {}",
        "a holder is partitioned for over {}"},
-      {FaultId::delayed_write, "delay", amount, "a delay of {}", "a write is over {} late"},
-      {FaultId::late_reply, "delay", amount, "a delay of {}", "a reply is over {} late"},
-      {FaultId::late_release, "gc-pause", length, "a pause of {}", "a release is over {} late"},
-      {FaultId::packet_loss, "loss", amount, "{} loss", "over {} of packets are lost", 10'000},
+      {FaultId::delayed_write, "message-delay", amount, "a delay of {}", "a write is over {} late"},
+      {FaultId::late_reply, "message-delay", amount, "a delay of {}", "a reply is over {} late"},
+      {FaultId::late_release, "pause", length, "a pause of {}", "a release is over {} late"},
+      {FaultId::packet_loss, "packet-loss", amount, "{} loss",
+       "over {} of packets are lost", 10'000},
       {FaultId::redis_error, "redis-error", length, "{} of errors", "Redis fails for over {}"},
       {FaultId::server_restart, "crash", length, "an outage of {}", "a server is down for over {}"},
-      {FaultId::server_pause, "gc-pause", length, "a pause of {}", "a server pauses for over {}"},
+      {FaultId::server_pause, "pause", length, "a pause of {}", "a server pauses for over {}"},
       {FaultId::server_partition, "partition", length, "a partition of {}",
        "servers are partitioned for over {}"},
       {FaultId::slow_disk, "slow-disk", amount, "a sync of {}", "a sync takes over {}"},
@@ -47,7 +48,8 @@ inline constexpr auto fault_scales = [] {
        "a client's clock jumps by over {}"},
       {FaultId::clock_drift, "clock-drift", amount, "{} drift", "clocks drift by over {}",
        10'000'000},
-      {FaultId::message_delay, "delay", amount, "a delay of {}", "messages are over {} late"},
+      {FaultId::message_delay, "message-delay", amount, "a delay of {}",
+       "messages are over {} late"},
   });
   // clang-format on
 }();

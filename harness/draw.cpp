@@ -42,7 +42,8 @@ std::int64_t whole_ms(std::int64_t ns) {
 void round(Fault& fault) {
   fault.lasts = Duration(whole_ms(fault.lasts.count()));
   fault.when.at = WorldTime(Duration(whole_ms(nanos(fault.when.at))));
-  if (fault.kind == "clock-jump" || fault.kind == "delay") fault.amount = whole_ms(fault.amount);
+  if (fault.kind == "clock-jump" || fault.kind == "message-delay")
+    fault.amount = whole_ms(fault.amount);
 }
 
 /// A pause, crash or partition that waits for a client to reach a step of the protocol hits
@@ -58,7 +59,7 @@ void maybe_aim(Fault& fault, const Backend& backend, const std::vector<std::stri
   fault.when.at = WorldTime{};
   fault.when.occurrence = static_cast<std::uint32_t>(random.between(1, 5));
   const bool client = std::ranges::count(clients, fault.targets.front()) > 0;
-  constexpr std::string_view of_one_client[] = {"gc-pause", "crash", "sigterm", "connection-reset"};
+  constexpr std::string_view of_one_client[] = {"pause", "crash", "sigterm", "connection-reset"};
   if (client && std::ranges::count(of_one_client, fault.kind) > 0) fault.targets = {"self"};
 }
 

@@ -82,9 +82,8 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
     refuse(fmt::format("a {} of 0 has no effect; set its amount: {}", fault.kind, kind.amount));
   }
   constexpr std::int64_t century = std::chrono::nanoseconds(24h * 36525).count();
-  const bool length =
-      fault.kind == "clock-jump" || fault.kind == "delay" || fault.kind == "sigterm" ||
-      fault.kind == "slow-disk";
+  const bool length = fault.kind == "clock-jump" || fault.kind == "message-delay" ||
+                      fault.kind == "sigterm" || fault.kind == "slow-disk";
   if (length && (fault.amount > century || fault.amount < -century)) {
     refuse("must be at most 100 years, in nanoseconds");
   }
@@ -92,11 +91,12 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
       (fault.amount <= -1'000'000'000 || fault.amount > 1'000'000'000'000)) {
     refuse("must be above -1e9 (a stopped clock) and at most 1e12 parts per billion");
   }
-  const bool share = fault.kind == "loss" || fault.kind == "duplicate" || fault.kind == "reorder";
+  const bool share =
+      fault.kind == "packet-loss" || fault.kind == "duplicate" || fault.kind == "reorder";
   if (share && (fault.amount < 0 || fault.amount > 1'000'000)) {
     refuse("must be from 0 to 1000000 parts per million");
   }
-  if ((fault.kind == "delay" || fault.kind == "slow-disk") && fault.amount < 0) {
+  if ((fault.kind == "message-delay" || fault.kind == "slow-disk") && fault.amount < 0) {
     refuse("a delay cannot be negative");
   }
   if (fault.kind == "sigterm" && fault.amount < 0) refuse("a grace period cannot be negative");

@@ -195,7 +195,8 @@ void Recorder::write_turned_away(const std::string& server, std::int64_t process
   record_.turned_away.push_back({process, server, now, now});
 }
 
-/// A service that keeps resources in its own store (RP4) does not know whose section an access is.
+/// A service that keeps resources in its own store (same-store) does not know whose section an
+/// access is.
 void Recorder::write_access(const ResourceAccess& access) {
   ResourceEvent event{world_.now(), process_of(access.by), access};
   if (access.section == 0) {

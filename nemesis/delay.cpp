@@ -6,7 +6,7 @@ namespace lockstep {
 namespace {
 
 Fault draw(Random& random, const Cluster& cluster, Duration within) {
-  Fault fault = draw_link_fault("delay", random, cluster, within);
+  Fault fault = draw_link_fault("message-delay", random, cluster, within);
   fault.amount = random.scale_between(1ms, cluster.lease * 2).count();
   return fault;
 }
@@ -33,8 +33,8 @@ std::string tell(const Fault& fault, const std::vector<sim::Node*>& targets) {
 
 }  // namespace
 
-FaultKind faults::delay() {
-  return {.name = "delay",
+FaultKind faults::message_delay() {
+  return {.name = "message-delay",
           .summary = "messages on a link are delayed by 50% to 100% of the amount",
           .amount = "the maximum extra delay, in nanoseconds",
           .details = {"", "one-way"},

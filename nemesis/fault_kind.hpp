@@ -28,7 +28,7 @@ using Finish = std::function<void()>;
 
 /// A kind of fault: what it does to a world. Fault::amount and Fault::detail mean what it says.
 struct FaultKind {
-  std::string_view name;                    // as typed on the command line: "gc-pause"
+  std::string_view name;                    // as typed on the command line: "pause"
   std::string_view summary;                 // one line, for `lockstep list`
   std::string_view amount;                  // meaning and unit of Fault::amount; empty: unused
   std::vector<std::string_view> details{};  // what Fault::detail may say; empty: unused
@@ -54,15 +54,15 @@ struct FaultKind {
 
 // The table of contents: one line per kind, in the order in which `lockstep list` shows them.
 #define LOCKSTEP_FAULTS(X) \
-  X(gc_pause)              \
+  X(pause)                 \
   X(crash)                 \
   X(power_loss)            \
   X(state_loss)            \
   X(clock_jump)            \
   X(clock_drift)           \
   X(partition)             \
-  X(delay)                 \
-  X(loss)                  \
+  X(message_delay)         \
+  X(packet_loss)           \
   X(duplicate)             \
   X(reorder)               \
   X(force_unlock)          \

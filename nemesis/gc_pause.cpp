@@ -11,7 +11,7 @@ namespace lockstep {
 namespace {
 
 Fault draw(Random& random, const Cluster& cluster, Duration within) {
-  Fault fault = draw_node_fault("gc-pause", random, cluster.clients, within);
+  Fault fault = draw_node_fault("pause", random, cluster.clients, within);
   fault.lasts = random.between(cluster.lease / 4, cluster.lease * 2);
   return fault;
 }
@@ -44,8 +44,8 @@ std::string tell(const Fault& fault, const std::vector<sim::Node*>& targets) {
 
 }  // namespace
 
-FaultKind faults::gc_pause() {
-  return {.name = "gc-pause",
+FaultKind faults::pause() {
+  return {.name = "pause",
           .summary = "a process pauses, then resumes with its memory and sockets unchanged",
           .amount = "",
           .details = {"", all_idle_detail},

@@ -6,7 +6,7 @@ namespace lockstep {
 namespace {
 
 Fault draw(Random& random, const Cluster& cluster, Duration within) {
-  Fault fault = draw_link_fault("loss", random, cluster, within);
+  Fault fault = draw_link_fault("packet-loss", random, cluster, within);
   fault.amount = draw_share(random);
   return fault;
 }
@@ -17,8 +17,8 @@ std::string tell(const Fault& fault, const std::vector<sim::Node*>& targets) {
 
 }  // namespace
 
-FaultKind faults::loss() {
-  return {.name = "loss",
+FaultKind faults::packet_loss() {
+  return {.name = "packet-loss",
           .summary = "packets on a link are lost; TCP retransmits them, so they arrive late",
           .amount = "the number of lost packets per million",
           .details = {"", "one-way"},

@@ -17,7 +17,7 @@ bool is_whole_node(const sim::Node& node, const std::string& name) {
   return node.hooks() == nullptr && name.empty();
 }
 
-Undo pause(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targets) {
+Undo pause_process(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targets) {
   std::vector<sim::Node*> whole_nodes;
   for (sim::Node* node : targets) {
     if (is_whole_node(*node, fault.detail)) whole_nodes.push_back(node);
@@ -53,7 +53,7 @@ FaultKind faults::process_pause() {
           .only_by_name = true,
           .targets_max = 16,
           .draw = draw_process_pause,
-          .strike = pause,
+          .strike = pause_process,
           .tell = describe_process_pause};
 }
 

@@ -19,9 +19,9 @@ std::string length_text(Duration length) {
 
 std::string fault_label(const Fault& fault, const FaultSpan& span) {
   const std::string target = span.targets.empty() ? "" : span.targets.front();
-  if (fault.kind == FaultKindId::gc_pause) return target + " is paused";
+  if (fault.kind == FaultKindId::pause) return target + " is paused";
   if (fault.kind == FaultKindId::partition) return "network partition";
-  if (fault.kind == FaultKindId::delay) return "slow network";
+  if (fault.kind == FaultKindId::message_delay) return "slow network";
   if (fault.kind.starts_with("crash") || fault.kind == FaultKindId::power_loss ||
       fault.kind == FaultKindId::state_loss) {
     return target + " is down";
@@ -64,7 +64,7 @@ std::optional<DragHandle> fault_handle(const Scenario& scenario, const FaultSpan
     handle.to = span.from + elapsed_with_drift(lease, fault.amount);
     return handle;
   }
-  if (fault.kind == FaultKindId::delay &&
+  if (fault.kind == FaultKindId::message_delay &&
       Duration(fault.amount) > fault.lasts) {  // a few very late messages
     handle.path = path + "amount";
     handle.kind = DragHandle::Kind::delay;

@@ -28,7 +28,7 @@ struct ResourceRequest {
   std::int64_t value = 0;      // to be written
   std::uint64_t token = 0;     // fencing token; 0: none
   std::uint64_t section = 0;   // for the record
-  std::uint64_t based_on = 0;  // the version that was read (RP3)
+  std::uint64_t based_on = 0;  // the version that was read (compare-version)
   bool read_nothing = false;   // before it wrote: no update can be lost by it
   std::vector<Write> more{};   // written in the same step, if all may be
   Duration use{};              // instead of a read or write: to be served for so long

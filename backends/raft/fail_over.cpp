@@ -61,7 +61,7 @@ void fail_over(Scenario& scenario, Random& random) {
     scenario.faults.push_back(fault_of(kind, {servers.front()}, down));
   } else if (how == 1) {
     const Duration pause = random.between(lease / 3, lease * 3 / 2);
-    scenario.faults.push_back(fault_of("gc-pause", {servers.front()}, pause));
+    scenario.faults.push_back(fault_of("pause", {servers.front()}, pause));
   } else {
     const Duration lasts = random.between(lease / 2, lease * 2);
     cut_off(scenario, servers, lasts, random);

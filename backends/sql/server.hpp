@@ -7,7 +7,7 @@
 //   with the statements of statement.hpp: transactions, advisory locks, rows with conditional
 //   INSERT ... ON CONFLICT and UPDATE (insert_row, update_row), and expressions over the server's
 //   clock: clock_time(+lease) is clock_timestamp() + lease, transaction_time() is now().
-// - Rows of the table "resource" are the protected resource (RP4): the server notes each access,
+// - Rows of the table "resource" are the protected resource: the server notes each access,
 //   writes at their commit, as a ResourceAccess (columns "value" and "version"). A committed write
 //   of any other table is told as a KeyChange "<table>:<key>", whose values are lines
 //   "column=value" in the order of the columns' names (for Backend::interpret of a lock table).

@@ -1,6 +1,6 @@
 // P3: what fencing tokens must bring at a resource that checks them. (a) accepted writes carry
-// tokens that never decrease; (b) under RP2 accepted reads too; (c) what is stored in the end is
-// what some serial order of the sections gives; (d) no live holder is fenced.
+// tokens that never decrease; (b) under fence-all accepted reads too; (c) what is stored in the end
+// is what some serial order of the sections gives; (d) no live holder is fenced.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -29,7 +29,7 @@ LeaderClaim claim_of(const Case& judged, const std::string& server) {
 WorldTime step_down_deadline(const Record& record, const LedSpan& old, const LedSpan& next) {
   WorldTime deadline = next.from;
   for (const FaultSpan& fault : record.faults) {
-    const bool stalls = fault.kind == FaultKindId::gc_pause ||
+    const bool stalls = fault.kind == FaultKindId::pause ||
                         fault.kind == FaultKindId::process_pause ||
                         fault.kind == FaultKindId::slow_disk;
     if (!stalls || fault.from > deadline || std::ranges::count(fault.targets, old.server) == 0) {

@@ -43,9 +43,9 @@ inline std::string explained(std::string what, const std::string& how) {
 }
 
 /// Effects are guarded, whatever clients believe: the resource checks rising tokens on reads and
-/// writes (RP2), or it shares a transaction with the lock (RP4). That one is asked whether the lock
-/// is held, and answers for no more (late_copy.hpp). A transaction that checks its effects there
-/// promises them even where nobody is kept out.
+/// writes (fence-all), or it shares a transaction with the lock (same-store). That one is asked
+/// whether the lock is held, and answers for no more (late_copy.hpp). A transaction that checks its
+/// effects there promises them even where nobody is kept out.
 inline bool effects_guarded(const Case& judged) {
   const ResourcePolicy policy = judged.scenario.resource;
   return (policy == ResourcePolicy::fence_all && judged.claims.ordered_token) ||

@@ -115,7 +115,6 @@ std::vector<Entry> kind_entries() {
     std::erase(details, "");
     entries.push_back(entry_for(fault, {{"amount", "Amount", std::string(fault.amount)},
                                         {"details", "Detail", join_names(details, ", ")}}));
-    if (fault.name == "gc-pause") entries.back().alias = "pause";
   }
   return entries;
 }
@@ -171,10 +170,7 @@ std::vector<Entry> column_entries() {
 std::vector<Entry> resource_entries() {
   std::vector<Entry> entries;
   for (const ResourcePolicy policy : all_resource_policies) {
-    entries.push_back({.name = std::string(alias_of(policy)),
-                       .summary = std::string(meaning_of(policy)),
-                       .alias = std::string(name_of(policy)),
-                       .alias_is_id = true});
+    entries.push_back({std::string(name_of(policy)), std::string(meaning_of(policy))});
   }
   return entries;
 }

@@ -52,7 +52,7 @@ Checked<void> check_names(const ExhaustRequest& request) {
     if (is_exhaustive_kind(name)) continue;
     return wrong_usage(
         fmt::format("an exhaustive search cannot inject \"{}\"", name), "--faults " + name,
-        fmt::format("use one of: {}, partition", fmt::join(names_in(exhaustive_kinds()), ", ")));
+        fmt::format("use one of: {}", fmt::join(names_in(exhaustive_kinds()), ", ")));
   }
   for (const std::string& name : request.properties) {
     if (find_property(name) != nullptr) continue;
@@ -130,7 +130,7 @@ std::string bound_of(const ExhaustOptions& options) {
                                         counted(options.faults, "fault"), base.seed));
   for (const ExhaustKind& kind : exhaustive_kinds()) {
     if (!kind.is_selected_by(options.kinds)) continue;
-    text += fmt::format("  {:<11} {}\n", kind.name, kind.summary);
+    text += fmt::format("  {:<17} {}\n", kind.name, kind.summary);
   }
   return text;
 }

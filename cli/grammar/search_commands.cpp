@@ -26,13 +26,12 @@ OptionGroups bind_exhaust(Request& request) {
       basic_scenario_options(exhaust.scenario, "2", ""),
       {"Search",
        {
-           Option{
-               "-f,--faults,--kinds", "FAULTS", name_or_count,
-               "Kinds of fault to inject: gc-pause, crash, delay, loss or clock-jump, or narrower "
-               "names such as client-crash. A number means --max-faults"}
+           Option{"-f,--faults,--kinds", "FAULTS", name_or_count,
+                  "Kinds of fault to inject: pause, crash, delay, loss or clock-jump, or narrower "
+                  "names such as client-crash. A number means --max-faults"}
                .comma_separated()
                .by_default("all")
-               .suggest({"pause", "crash", "delay", "loss", "clock-jump"}),
+               .suggest({"pause", "crash", "message-delay", "packet-loss", "clock-jump"}),
            max_faults,
            workers_option(&exhaust.workers),
        }},

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"
-#include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/deployment/config/secrets.hpp"
@@ -28,8 +27,7 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
     if (value != without) words += fmt::format(" {} {}", name, value);
   };
   flag("--workload", request.workload);
-  const auto policy = resource_policy_named(request.resource.value_or(""));
-  flag("--resource", policy ? std::string(alias_of(*policy)) : request.resource);
+  flag("--resource", request.resource);
   for (const std::string& service : request.services)
     flag("--service", deployment::without_secrets(service));
   const std::string faults = fmt::format("{}", fmt::join(request.faults, ","));

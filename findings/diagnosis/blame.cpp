@@ -53,7 +53,7 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
   const WorldTime end = std::min(fault.to, outcome.record.ended_at);
   const std::string length = end > fault.from ? " for " + format_rounded(end - fault.from) : "";
   const std::string amount = format_rounded(std::chrono::abs(Duration(planned.amount)));
-  if (kind == FaultKindId::gc_pause) return fmt::format("{} {} paused{}", nodes, was, length);
+  if (kind == FaultKindId::pause) return fmt::format("{} {} paused{}", nodes, was, length);
   if (kind == FaultKindId::power_loss) {
     return nodes + (planned.detail.empty() ? " lost power" : " lost power, with torn writes");
   }
@@ -72,7 +72,7 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
                        static_cast<double>(std::abs(planned.amount)) / 1e7,
                        planned.amount < 0 ? "slower" : "faster");
   }
-  if (kind == FaultKindId::delay) {
+  if (kind == FaultKindId::message_delay) {
     return delayed_messages(planned, fault.targets) + " were delayed by up to " + amount;
   }
   if (kind != FaultKindId::partition) return fault.text;
@@ -93,7 +93,7 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
 }
 
 std::string describe_prolonged_pause(const Record& record, const FaultSpan& fault) {
-  if (fault.kind != FaultKindId::gc_pause) return "";
+  if (fault.kind != FaultKindId::pause) return "";
   WorldTime end = fault.to;
   for (const FaultSpan& other : record.faults) {
     if (other.kind == fault.kind && other.targets == fault.targets && other.from <= end) {
@@ -143,6 +143,7 @@ const FaultSpan* Blame::suspect(const FaultSpan* fault) const {
 }
 
 const FaultSpan* Blame::suspect_between(WorldTime from, WorldTime to, std::string_view kind) const {
+  if (kind == "gc-pause") kind = "pause";  // TEMPORARY
   const std::vector<FaultSpan>& all = outcome_.record.faults;
   const auto found = std::ranges::find_if(all, [&](const FaultSpan& fault) {
     return (kind.empty() || fault.kind == kind) && fault.from >= from && fault.from <= to &&
@@ -173,7 +174,7 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
   }
   // A pause at the very start only decides which client comes first.
   const auto delays_start = [&](const FaultSpan* fault) {
-    return fault != main && fault->kind == FaultKindId::gc_pause && fault->from == WorldTime();
+    return fault != main && fault->kind == FaultKindId::pause && fault->from == WorldTime();
   };
   if (!std::ranges::all_of(needed, delays_start)) std::erase_if(needed, delays_start);
   std::vector<const FaultSpan*> named;

@@ -168,7 +168,7 @@ const FaultSpan* IncidentFacts::pause_between(WorldTime from, WorldTime to) cons
   const FaultSpan* last = nullptr;
   for (const FaultSpan& fault : record_.faults) {
     const bool there = fault.from <= to && fault.to >= from && targets(fault, first_client_);
-    if (there && fault.kind == "gc-pause") last = &fault;
+    if (there && fault.kind == "pause") last = &fault;
   }
   return last;
 }
@@ -179,7 +179,7 @@ const FaultSpan* IncidentFacts::pause_before(const Belief& belief) const {
   const FaultSpan* last = nullptr;
   for (const FaultSpan& fault : record_.faults) {
     const bool there = fault.from <= belief.from && fault.to >= asked && targets(fault, client);
-    if (there && fault.kind == "gc-pause") last = &fault;
+    if (there && fault.kind == "pause") last = &fault;
   }
   return last;
 }

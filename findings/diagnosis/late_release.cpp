@@ -12,7 +12,7 @@ namespace {
 bool can_be_delayed(const Outcome& outcome, const Op& release, const ServiceEvent& end) {
   constexpr Duration slack = 100ms;  // from call to send, and from delivery to effect
   return std::ranges::any_of(outcome.record.faults, [&](const FaultSpan& span) {
-    if (span.kind != FaultKindId::delay || span.fault >= outcome.scenario.faults.size())
+    if (span.kind != FaultKindId::message_delay || span.fault >= outcome.scenario.faults.size())
       return false;
     const Duration longest(outcome.scenario.faults[span.fault].amount);
     return std::ranges::count(span.targets, client_name(outcome.record, end.holder)) > 0 &&

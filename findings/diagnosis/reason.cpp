@@ -311,7 +311,7 @@ class Reasoner {
   const FaultSpan* suspected_pause_at(WorldTime at) const {
     if (const FaultSpan* last = blame_.suspect(facts_.pause_at(at))) return last;
     const auto needed = std::ranges::find_if(record_.faults, [&](const FaultSpan& fault) {
-      return fault.kind == FaultKindId::gc_pause && fault.from <= at && fault.to >= at &&
+      return fault.kind == FaultKindId::pause && fault.from <= at && fault.to >= at &&
              std::ranges::count(fault.targets, holder_) > 0 && blame_.is_needed(fault);
     });
     return needed == record_.faults.end() ? nullptr : &*needed;

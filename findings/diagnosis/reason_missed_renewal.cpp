@@ -17,8 +17,8 @@ bool is_server(const Record& record, const std::string& node) {
 }
 
 bool is_network_fault(const FaultSpan& fault) {
-  return fault.kind == FaultKindId::partition || fault.kind == FaultKindId::loss ||
-         fault.kind == FaultKindId::delay;
+  return fault.kind == FaultKindId::partition || fault.kind == FaultKindId::packet_loss ||
+         fault.kind == FaultKindId::message_delay;
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ std::string_view name_of(Source::Of of);
 /// What a piece of a verdict's witness tells of the record; else the piece itself.
 Source source_of(const Verdict& verdict, const Evidence& evidence);
 
-/// "expired", "gc-pause", "belief", ...: what sort of event that is, in a word of its own kind.
+/// "expired", "pause", "belief", ...: what sort of event that is, in a word of its own kind.
 std::string event_kind(const Outcome& outcome, const Source& source);
 
 /// What is wrong with a step, for code that acts on it. `StoryStep::mark` is for display only.

@@ -136,7 +136,6 @@ struct Describe {
   void operator()(ResourcePolicy Owner::*) const {
     out.key("enum").array();
     for (const ResourcePolicy policy : all_resource_policies) out.value(name_of(policy));
-    for (const ResourcePolicy policy : all_resource_policies) out.value(alias_of(policy));
     out.end();
   }
 };

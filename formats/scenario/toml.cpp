@@ -8,6 +8,7 @@
 
 #include "core/resource_alias.hpp"
 #include "formats/scenario/fields.hpp"
+#include "formats/scenario/old_names.hpp"
 #include "formats/syntax/toml.hpp"
 #include "formats/syntax/toml_depth.hpp"
 #include "formats/text/suggest.hpp"
@@ -106,7 +107,7 @@ struct ReadInto {
 
   void operator()(ResourcePolicy Owner::* member) const {
     const auto text = node.value_exact<std::string>();
-    const auto policy = text ? resource_policy_named(*text) : std::nullopt;
+    const auto policy = text ? resource_policy_named(current_name(*text)) : std::nullopt;
     if (!policy) return expected("one of: " + resource_policy_names());
     owner.*member = *policy;
   }
@@ -270,6 +271,7 @@ class Tables {
     refuse_others(table, known, "a fault");
     Fault fault;
     fields(table, fault_fields(), fault, path);
+    fault.kind = std::string(current_name(fault.kind));
     fields(table, time_fields(), fault.when, path);
     fields(table, step_fields(), fault.when, path);
     if (!table.contains("kind")) complaints_.add(place_of(table), "a fault needs the key \"kind\"");

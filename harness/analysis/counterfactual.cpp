@@ -18,7 +18,6 @@
 #include "harness/directed/fresh_runs.hpp"
 #include "harness/directed/remembered_runs.hpp"
 #include "harness/directed/window_search.hpp"
-#include "harness/fault_name.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {
@@ -194,8 +193,7 @@ std::string command_for(const Outcome& outcome, const Diagnosis& diagnosis,
   const std::string typed = again ? again(fixed.lock) : "";
   if (!typed.empty()) return fmt::format("{} --resource {}", typed, resource);
   std::set<std::string> kinds;
-  for (const std::size_t fault : diagnosis.faults)
-    kinds.insert(shown_name_of_fault(original.faults[fault].kind));
+  for (const std::size_t fault : diagnosis.faults) kinds.insert(original.faults[fault].kind);
   if (kinds.empty() || original.workload != "counter") return "";
   return fmt::format("lockstep test {} --resource {} --faults {}{}", fixed.lock, resource,
                      fmt::join(kinds, ","), lease_flag_of(fixed));

@@ -9,7 +9,6 @@
 #include "backends/backend.hpp"
 #include "core/resource_alias.hpp"
 #include "harness/contained.hpp"
-#include "harness/fault_name.hpp"
 #include "harness/search/witness_pattern.hpp"
 #include "harness/shrink/shrinking.hpp"
 
@@ -30,7 +29,7 @@ bool violates(const Scenario& scenario, const std::string& property) {
 /// "pause"; "pause of fault 2" where there are several of its kind.
 std::string name_of_fault(const Scenario& scenario, std::size_t index) {
   const std::string& kind = scenario.faults[index].kind;
-  std::string name = shown_name_of_fault(kind);
+  std::string name = kind;
   std::replace(name.begin(), name.end(), '-', ' ');
   const auto alike = std::ranges::count(scenario.faults, kind, &Fault::kind);
   return alike > 1 ? fmt::format("{} of fault {}", name, index + 1) : name;
@@ -216,9 +215,9 @@ std::optional<std::int64_t> last_passing(std::span<const std::int64_t> numbers,
 }
 
 std::string told_amount(const std::string& kind, std::int64_t amount) {
-  if (kind == "clock-jump" || kind == "delay") return to_text(Duration(amount));
+  if (kind == "clock-jump" || kind == "message-delay") return to_text(Duration(amount));
   if (kind == "clock-drift") return fmt::format("{:.3g}%", static_cast<double>(amount) / 1e7);
-  if (kind == "loss" || kind == "duplicate" || kind == "reorder") {
+  if (kind == "packet-loss" || kind == "duplicate" || kind == "reorder") {
     return fmt::format("{:.3g}%", static_cast<double>(amount) / 1e4);
   }
   return std::to_string(amount);

@@ -16,7 +16,7 @@ struct Threshold {
   std::string property;   // that is no longer violated
   std::string parameter;  // "faults[0].lasts", "lock_settings.lease", "resource"
   std::string side;       // it vanishes "under" the value, "from" it on, or when it "is" the value
-  std::string value;      // to three digits: "9.98 s", "4.2 %", "RP2"
+  std::string value;      // to three digits: "9.98 s", "4.2 %", "fence-all"
   std::string text;       // "the pause is under 9.98 s"
 };
 

@@ -13,7 +13,7 @@ void pause_client(Scenario& scenario, const Backend& backend, Random& random) {
   const Duration lease = lease_of(scenario);
   const std::int64_t count = random.between(1, 2);
   for (std::int64_t i = 0; i < count; ++i) {
-    Fault fault = fault_of("gc-pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2));
+    Fault fault = fault_of("pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2));
     if (random.below(3) > 0) {
       at_hold(fault, random);
     } else {
@@ -36,7 +36,7 @@ void between_commands(Scenario& scenario, const Backend& backend, Random& random
   // Who waits sends most commands, and all alike: a client's first few are the ones that differ.
   const std::int64_t copies = backend.quorum > 1 ? backend.servers : 1;
   for (std::int64_t client = 1; client < scenario.clients; ++client) {
-    const char* const kind = random.below(4) == 0 ? "crash" : "gc-pause";
+    const char* const kind = random.below(4) == 0 ? "crash" : "pause";
     const bool brief = random.below(4) == 0;
     const Duration lasts = brief ? random.scale_between(lease / 1000, lease)
                                  : random.between(lease * 21 / 20, lease * 2);

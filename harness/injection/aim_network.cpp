@@ -56,7 +56,7 @@ void delay_messages(Scenario& scenario, const Backend& backend, Random& random) 
   if (later) at_any_step(begin, backend, random);
   for (const std::string& client : names.clients) {
     for (const std::string& server : names.servers) {
-      Fault fault = fault_of("delay", {client, server});
+      Fault fault = fault_of("message-delay", {client, server});
       fault.amount = random.between(lease / 100, lease / 6).count();
       const std::uint64_t direction = random.below(3);
       if (direction > 0) fault.detail = "one-way";
@@ -76,7 +76,7 @@ void lose_packets(Scenario& scenario, const Backend&, Random& random) {
   const NodeNames names = node_names(scenario);
   for (const std::string& client : names.clients) {
     for (const std::string& server : names.servers) {
-      Fault fault = fault_of("loss", {client, server});
+      Fault fault = fault_of("packet-loss", {client, server});
       fault.amount = random.between(50'000, 400'000);
       scenario.faults.push_back(std::move(fault));
     }
@@ -92,7 +92,7 @@ void late_reply(Scenario& scenario, const Backend& backend, Random& random) {
   const std::int64_t count = random.between(1, 3);
   for (std::int64_t i = 0; i < count; ++i) {
     const std::vector<std::string> servers = most_servers(scenario, backend, random);
-    Fault fault = fault_of("delay", {"", "self"}, lease / 20);
+    Fault fault = fault_of("message-delay", {"", "self"}, lease / 20);
     fault.detail = "one-way";
     fault.amount = random.between(lease * 11 / 5, lease * 4).count();
     std::vector<std::string_view> steps = {"acquiring", "acquiring"};
@@ -116,7 +116,7 @@ void late_renewal(Scenario& scenario, const Backend& backend, Random& random) {
   put_if_there(scenario.lock_settings, "request_timeout", Duration(0));
   scenario.workload_settings.put("work_min", lease * 5 / 2);
   scenario.workload_settings.put("work_max", lease * 7 / 2);
-  Fault fault = fault_of("delay", {"", "self"}, lease / 20);
+  Fault fault = fault_of("message-delay", {"", "self"}, lease / 20);
   fault.detail = "one-way";
   fault.amount = random.between(lease * 5 / 2, lease * 3).count();  // half of it at least
   fault.when.step = std::string(renewing_step(backend));
@@ -131,7 +131,7 @@ void late_renewal(Scenario& scenario, const Backend& backend, Random& random) {
 void late_effect(Scenario& scenario, const Backend&, Random& random) {
   const Duration lease = lease_of(scenario);
   const std::string resource = node_names(scenario).resources.front();
-  Fault fault = fault_of("delay", {"self", resource}, lease / 20);
+  Fault fault = fault_of("message-delay", {"self", resource}, lease / 20);
   fault.detail = "one-way";
   fault.amount = random.between(lease * 12 / 5, lease * 5).count();
   fault.when.step = "checked";

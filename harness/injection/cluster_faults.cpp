@@ -37,7 +37,7 @@ Faults with_amount(Fault fault, std::int64_t amount) {
 }
 
 Faults pause_leader(const EpisodeTarget& target, Random&) {
-  return {fault_of("gc-pause", {target.leader}, target.outage)};
+  return {fault_of("pause", {target.leader}, target.outage)};
 }
 
 /// The leader grants a lock that its followers do not learn of, and then it dies.
@@ -88,7 +88,7 @@ Faults cut_power_of_all(const EpisodeTarget& target, Random&) {
 }
 
 Faults disturb_follower(const EpisodeTarget& target, Random&) {
-  return {fault_of("gc-pause", {target.other}, target.outage)};
+  return {fault_of("pause", {target.other}, target.outage)};
 }
 
 Faults slow_down_disk(const EpisodeTarget& target, Random& random) {
@@ -103,14 +103,14 @@ Faults pause_process(const EpisodeTarget& target, Random&) {
 }
 
 Faults delay_links(const EpisodeTarget& target, Random& random) {
-  Fault delay = fault_of("delay", {target.leader}, target.outage);
+  Fault delay = fault_of("message-delay", {target.leader}, target.outage);
   if (target.other != target.leader && random.below(2) == 0) delay.targets.push_back(target.other);
   const Duration longest = std::max<Duration>(target.group.failover, 50ms);
   return with_amount(delay, whole_milliseconds(random.scale_between(20ms, longest)).count());
 }
 
 Faults lose_packets(const EpisodeTarget& target, Random& random) {
-  return with_amount(fault_of("loss", {target.leader}, target.outage),
+  return with_amount(fault_of("packet-loss", {target.leader}, target.outage),
                      random.between(10, 50) * 10'000);
 }
 
@@ -126,7 +126,7 @@ Faults drift_clock(const EpisodeTarget& target, Random& random) {
 }
 
 Faults pause_holder(const EpisodeTarget& target, Random&) {
-  return {fault_of("gc-pause", {target.client}, whole_milliseconds(target.lease * 6 / 5))};
+  return {fault_of("pause", {target.client}, whole_milliseconds(target.lease * 6 / 5))};
 }
 
 Faults crash_holder(const EpisodeTarget& target, Random&) {
@@ -200,22 +200,22 @@ bool names_process(const ServerGroup& group) {
 
 using Target = ClusterRecipe::Aim;
 const ClusterRecipe all_recipes[] = {
-    {"server-pause (leader)", "gc-pause", Target::leader, pause_leader},
+    {"server-pause (leader)", "pause", Target::leader, pause_leader},
     {lagging_failover_recipe, "partition", Target::leader, fail_over_with_lag, has_nodes<2>, true},
     {leader_crash_recipe, "crash", Target::leader, crash_leader},
     {"server-partition (leader)", "partition", Target::leader, isolate_leader},
     {"server-restart (power loss of all)", "power-loss", Target::servers, cut_power_of_all},
     {"slow-disk", "slow-disk", Target::servers, slow_down_disk},
     {"server-partition (one-way)", "partition", Target::servers, cut_one_way},
-    {"pause", "gc-pause", Target::client, pause_holder},
+    {"pause", "pause", Target::client, pause_holder},
     {"server-pause (one process)", "process-pause", Target::servers, pause_process, names_process},
     {"server-partition (halves)", "partition", Target::servers, cut_into_halves, has_nodes<2>},
     {"server-partition (bridge)", "partition", Target::servers, cut_with_bridge, has_nodes<3>},
     {"server-partition (ring)", "partition", Target::servers, cut_into_ring, has_nodes<4>},
     {"server-restart (power loss of one)", "power-loss", Target::servers, cut_power_of_one},
-    {"server-pause (follower)", "gc-pause", Target::servers, disturb_follower, has_nodes<2>},
-    {"message-delay", "delay", Target::servers, delay_links},
-    {"packet-loss", "loss", Target::servers, lose_packets},
+    {"server-pause (follower)", "pause", Target::servers, disturb_follower, has_nodes<2>},
+    {"message-delay", "message-delay", Target::servers, delay_links},
+    {"packet-loss", "packet-loss", Target::servers, lose_packets},
     {"clock-drift", "clock-drift", Target::servers, drift_clock},
     {"server-clock-jump", "clock-jump", Target::servers, jump_clock},
     {"client-crash", "crash", Target::client, crash_holder},
@@ -305,7 +305,8 @@ std::vector<std::string> cluster_fault_kinds() {
   std::vector<std::string> kinds;
   for (const ClusterRecipe& recipe : all_recipes) {
     if (recipe.needs_observation) continue;
-    if (std::ranges::count(kinds, recipe.kind) == 0) kinds.emplace_back(recipe.kind);
+    const std::string_view name = name_of_kind(recipe.kind, recipe.aim == Target::client);
+    if (std::ranges::count(kinds, name) == 0) kinds.emplace_back(name);
   }
   return kinds;
 }

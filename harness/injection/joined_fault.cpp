@@ -8,8 +8,8 @@ namespace lockstep {
 namespace {
 
 bool is_about_links(const Fault& fault) {
-  return fault.kind == "delay" || fault.kind == "loss" || fault.kind == "duplicate" ||
-         fault.kind == "reorder";
+  return fault.kind == "message-delay" || fault.kind == "packet-loss" ||
+         fault.kind == "duplicate" || fault.kind == "reorder";
 }
 
 bool names(const Fault& fault, const std::string& node) {

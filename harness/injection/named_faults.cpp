@@ -20,11 +20,11 @@ Fault draw_among(const std::vector<std::string>& nodes, std::string_view kind, R
 }
 
 Fault draw_client_pause(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.clients, "gc-pause", random, cluster, within);
+  return draw_among(cluster.clients, "pause", random, cluster, within);
 }
 
 Fault draw_server_pause(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.servers, "gc-pause", random, cluster, within);
+  return draw_among(cluster.servers, "pause", random, cluster, within);
 }
 
 Fault draw_client_crash(Random& random, const Cluster& cluster, Duration within) {
@@ -56,7 +56,7 @@ Fault draw_server_partition(Random& random, const Cluster& cluster, Duration wit
 /// A message gets at least half of a delay, so this one makes it arrive after the lease.
 Fault draw_late_message(std::vector<std::string> link, Random& random, const Cluster& cluster,
                         Duration within) {
-  Fault delay = find_fault_kind("delay")->draw(random, cluster, within);
+  Fault delay = find_fault_kind("message-delay")->draw(random, cluster, within);
   delay.targets = std::move(link);
   delay.detail = "one-way";
   delay.amount = random.between(cluster.lease * 11 / 5, cluster.lease * 4).count();
@@ -80,7 +80,7 @@ Fault draw_late_reply(Random& random, const Cluster& cluster, Duration within) {
 Fault draw_message_delay(Random& random, const Cluster& cluster, Duration within) {
   Cluster without_resources = cluster;
   without_resources.resources.clear();
-  Fault delay = find_fault_kind("delay")->draw(random, without_resources, within);
+  Fault delay = find_fault_kind("message-delay")->draw(random, without_resources, within);
   delay.amount = random.between(cluster.lease / 100, cluster.lease / 6).count();
   return delay;
 }
@@ -163,7 +163,7 @@ std::string why_impossible(const DrawOptions& options, const std::string& name) 
   }
   if (named->id == FaultId::server_partition && servers < 2)
     return "server-partition needs at least two servers";
-  const bool hits_link = fault_type(named->id).aliases.kinds == "delay";
+  const bool hits_link = fault_type(named->id).aliases.kinds == "message-delay";
   return servers > 0 || hits_link ? "" : fmt::format("{} needs a server, but there is none", name);
 }
 

@@ -28,7 +28,7 @@ SweepResult watch(const ScenarioOf& scenario_of, const MatrixOptions& options,
 /// Puts what was counted into the cell.
 void put_counts(MatrixCell& cell, const SweepResult& result);
 
-/// Columns RP1 and RP2: can an update be lost when the resource checks tokens?
+/// Columns fence-writes and fence-all: can an update be lost when the resource checks tokens?
 MatrixCell measure_fencing(const Backend& backend, const ExpectedRow& row, ResourcePolicy policy,
                            const MatrixOptions& options);
 /// Column FIFO: is who asked first served first?

@@ -19,7 +19,7 @@ const std::vector<MatrixColumn>& matrix_columns() {
   static const std::vector<MatrixColumn> columns{
       fault_column("0", "no-fault", {}),
       fault_column("W", "long-work", {}),
-      fault_column("G", "pause", {"gc-pause"}, "client-pause"),
+      fault_column("G", "pause", {"pause"}, "client-pause"),
       fault_column("C", "client-crash", {"crash"}),
       fault_column("Rf", "server-restart", {"crash", "power-loss"}),
       fault_column("Rn", "state-loss", {"crash", "power-loss", "state-loss"}, "server-state-loss"),
@@ -31,12 +31,12 @@ const std::vector<MatrixColumn>& matrix_columns() {
       fault_column("D", "large-drift", {"clock-drift"}),
       fault_column("Ps", "partition", {"partition"}, "client-partition"),
       fault_column("Pa", "one-way-partition", {"partition"}),
-      fault_column("S", "message-delay", {"delay"}, "slow-network"),
-      fault_column("X", "packet-loss", {"loss"}, "loss-with-retry"),
-      fault_column("T", "late-reply", {"delay"}, "slow-acquire-reply"),
-      fault_column("E", "delayed-write", {"delay"}),
-      {"RP1", "fence-writes", "the resource checks fencing tokens on writes"},
-      {"RP2", "fence-all", "the resource checks fencing tokens on reads and writes"},
+      fault_column("S", "message-delay", {"message-delay"}, "slow-network"),
+      fault_column("X", "packet-loss", {"packet-loss"}, "loss-with-retry"),
+      fault_column("T", "late-reply", {"message-delay"}, "slow-acquire-reply"),
+      fault_column("E", "delayed-write", {"message-delay"}),
+      {"fence-writes", "fence-writes", "the resource checks fencing tokens on writes"},
+      {"fence-all", "fence-all", "the resource checks fencing tokens on reads and writes"},
       {"FIFO", "fairness", "clients get the lock in the order of their requests"},
   };
   return columns;

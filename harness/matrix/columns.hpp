@@ -7,7 +7,7 @@
 
 namespace lockstep {
 
-/// A fault class, or one of RP1, RP2 (fencing) and FIFO (fairness).
+/// A fault class, or one of fence-writes, fencing and FIFO (fairness).
 struct MatrixColumn {
   std::string code;  // in JSON, file names and data/verdicts/: "G"
   std::string name;  // in text: "pause"

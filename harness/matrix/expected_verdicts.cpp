@@ -71,8 +71,8 @@ class VerdictsFile {
       if (!known) refuse(table.source(), fmt::format("there is no resource policy {}", *policy));
       row.resource = *known;
     }
-    row.fence_writes = text_of(table, "RP1");
-    row.fence_all = text_of(table, "RP2");
+    row.fence_writes = text_of(table, "fence-writes");
+    row.fence_all = text_of(table, "fence-all");
     row.fifo = text_of(table, "fifo");
     row.source = text_of(table, "source");
     if (const toml::table* seeds = table["seeds"].as_table()) row.seeds = seeds_of(*seeds);
@@ -96,7 +96,7 @@ class VerdictsFile {
     std::map<std::string, std::uint64_t> seeds;
     for (const auto& [column, seed] : table) {
       const std::string code(column.str());
-      const bool fencing = code == "RP1" || code == "RP2";
+      const bool fencing = code == "fence-writes" || code == "fence-all";
       if (!fencing && find_fault_class(code) == nullptr) {
         refuse(seed.source(), fmt::format("there is no column \"{}\" with seeds", code));
       }
@@ -125,8 +125,9 @@ class VerdictsFile {
     for (const toml::node& node : *faults) {
       codes.push_back(node.value_or(std::string()));
       const std::string& code = codes.back();
-      const bool known = find_fault_class(code) != nullptr ||
-                         (extra && (code == "RP1" || code == "RP2" || code == "FIFO"));
+      const bool known =
+          find_fault_class(code) != nullptr ||
+          (extra && (code == "fence-writes" || code == "fence-all" || code == "FIFO"));
       if (!known) refuse(node.source(), fmt::format("there is no column \"{}\"", code));
     }
     return codes;

@@ -25,7 +25,7 @@ struct Explained {
   std::string fault;  // code of a fault class; empty: the lock does not break
   std::uint64_t seed = 0;
   std::string assumption;  // findings/diagnosis/assumption.hpp
-  std::string decisive;    // what sort of event broke it: "expired", "gc-pause", ...
+  std::string decisive;    // what sort of event broke it: "expired", "pause", ...
 };
 
 /// Cells whose bug takes more clients than two by its nature.
@@ -46,10 +46,11 @@ struct ExpectedRow {
   std::vector<std::string> cells;  // in the order of all_fault_classes()
   ResourcePolicy resource{};       // under which the row is measured
   std::string workload;            // by which, if not by the usual one
-  /// Under RP1, where a fault breaks exclusion: "f" an update can be lost, "ok" it can't, "d" a
-  /// holder with a live grant is refused; "ok, Rn Fo: f" under some faults. Else why not to ask.
+  /// Under fence-writes, where a fault breaks exclusion: "f" an update can be lost, "ok" it can't,
+  /// "d" a holder with a live grant is refused; "ok, Rn Fo: f" under some faults. Else why not to
+  /// ask.
   std::string fence_writes;
-  std::string fence_all;  // the same under RP2, with "F"
+  std::string fence_all;  // the same under fence-all, with "F"
   std::string fifo;       // "yes", "yes*": broken under some fault, "no": not claimed
   std::string source;
   std::vector<Correction> corrections;

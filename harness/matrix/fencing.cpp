@@ -1,5 +1,5 @@
-// The matrix's columns RP1, RP2 and FIFO: fencing under every fault that breaks the lock, and
-// fairness.
+// The matrix's columns fence-writes, fence-all and FIFO: fencing under every fault that breaks the
+// lock, and fairness.
 #include <algorithm>
 #include <sstream>
 

@@ -60,8 +60,8 @@ bool must_stay_quiet(const Backend& backend, const ExpectedRow& row, std::size_t
   const auto expected = [&](const std::string& sources) {
     return better == nullptr ? sources : better->expected;
   };
-  if (name == "RP1") return expected(row.fence_writes) == "ok";
-  if (name == "RP2") return expected(row.fence_all) == "ok";
+  if (name == "fence-writes") return expected(row.fence_writes) == "ok";
+  if (name == "fence-all") return expected(row.fence_all) == "ok";
   if (name == "FIFO") return expected(row.fifo) == "yes";
   return can_strike(all_fault_classes()[column], backend) &&
          violations_in(expected(row.cells[column])).empty();

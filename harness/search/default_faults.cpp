@@ -136,7 +136,8 @@ bool supports_default_faults(const Scenario& base) {
 }
 
 std::vector<std::string> fallback_fault_kinds() {
-  return {"gc-pause", "crash", "partition", "delay", "loss"};
+  return {"pause",         "server-pause", "crash",      "partition",
+          "delayed-write", "late-reply",   "packet-loss"};
 }
 
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) {

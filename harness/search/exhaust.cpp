@@ -53,10 +53,8 @@ class Placing {
     const bool client = is_in(names_.clients, point.node);
     const bool server = is_in(names_.servers, point.node);
     if (!client && !server) return;  // the resource is what is protected
-    const auto fits = [&](std::string_view kind) {
-      return wanted(kind) || wanted(name_of_kind(kind, client));
-    };
-    if (fits("gc-pause")) put(faults, point, "gc-pause", lease_ * 2);
+    const auto fits = [&](std::string_view kind) { return wanted(name_of_kind(kind, client)); };
+    if (fits("pause")) put(faults, point, "pause", lease_ * 2);
     if (fits("crash")) put(faults, point, "crash", client ? Duration(0) : lease_ / 10);
     if (!fits("clock-jump")) return;
     for (const Duration by : {lease_ * 2, -lease_ * 2}) {
@@ -88,19 +86,22 @@ class Placing {
       return is_in(from, point.node) && is_in(to, point.peer);
     };
     const auto delay = [&](Duration by) {
-      put(faults, point, "delay", 1ns);  // as long as it takes to send it
+      put(faults, point, "message-delay", 1ns);  // as long as it takes to send it
       faults.back().detail = "one-way";
       faults.back().amount = by.count();
     };
-    const bool is_reply = goes(names_.servers, names_.clients);
+    const bool is_of_servers = goes(names_.servers, names_.servers);
     const bool is_write =
         goes(names_.clients, names_.resources.empty() ? names_.servers : names_.resources);
-    if (wanted("message-delay") && (is_reply || goes(names_.clients, names_.servers)))
+    if (wanted("message-delay") &&
+        (goes(names_.servers, names_.clients) || goes(names_.clients, names_.servers)))
       delay(lease_ / 6);
-    if (wanted("delay") || (is_reply && wanted("late-reply")) ||
-        (is_write && wanted("delayed-write")))
+    if (wanted(is_write                            ? "delayed-write"
+               : is_of_servers                     ? "server-partition"
+               : is_in(names_.clients, point.node) ? "late-release"
+                                                   : "late-reply"))
       delay(lease_ * 3);
-    if (wanted("loss") || (wanted("server-partition") && goes(names_.servers, names_.servers))) {
+    if (wanted(is_of_servers ? "server-partition" : "partition")) {
       put(faults, point, "partition", lease_ * 2);
       faults.back().detail = "pair-one-way";
     }
@@ -114,8 +115,8 @@ class Placing {
 /// What takes an event point away comes after what leaves it there, so that each set of faults at
 /// one instant is placed in one order.
 int rank_of(const Fault& fault) {
-  static constexpr std::string_view in_order[] = {"clock-jump", "delay", "partition", "crash",
-                                                  "gc-pause"};
+  static constexpr std::string_view in_order[] = {"clock-jump", "message-delay", "partition",
+                                                  "crash", "pause"};
   const auto* at = std::find(std::begin(in_order), std::end(in_order), fault.kind);
   return static_cast<int>(at - std::begin(in_order));
 }
@@ -282,31 +283,23 @@ class Level {
 }  // namespace
 
 bool ExhaustKind::is_selected_by(const std::vector<std::string>& kinds) const {
-  if (kinds.empty()) return !is_narrower;
-  // The search loses messages by means of a one-way partition, so both names select it.
-  return std::ranges::any_of(kinds, [&](const std::string& kind) {
-    return kind == name || (!is_narrower && kind == old_name) ||
-           (name == "loss" && kind == "partition");
-  });
+  return kinds.empty() ? is_default : std::ranges::count(kinds, name) > 0;
 }
 
 const std::vector<ExhaustKind>& exhaustive_kinds() {
   static const std::vector<ExhaustKind> all{
-      {"clock-jump", "clock", "a client's or server's wall clock jumps 2 leases forward or back"},
-      {"delay", "late", "a message and those behind it are delayed by 1.5 to 3 leases"},
-      {"loss", "lost", "a one-way partition blocks a message's link for 2 leases"},
-      {"crash", "crash", "a client stays down, or a server (disk intact) for 0.1 leases"},
-      {"gc-pause", "gc-pause", "a client or server is paused for 2 leases"},
-      {"pause", "", "a client is paused for 2 leases", true},
-      {"server-pause", "", "a server is paused for 2 leases", true},
-      {"client-crash", "", "a client stays down", true},
-      {"server-restart", "", "a server (disk intact) is down for 0.1 leases", true},
-      {"client-clock-jump", "", "a client's wall clock jumps 2 leases forward or back", true},
-      {"server-clock-jump", "", "a server's wall clock jumps 2 leases forward or back", true},
-      {"server-partition", "", "a link between two servers is blocked for 2 leases", true},
-      {"delayed-write", "", "a request for the data is delayed by 1.5 to 3 leases", true},
-      {"late-reply", "", "a server's reply is delayed by 1.5 to 3 leases", true},
-      {"message-delay", "", "a message to or from a server is delayed by up to 1/6 lease", true},
+      {"pause", "a client is paused for 2 leases"},
+      {"server-pause", "a server is paused for 2 leases"},
+      {"client-crash", "a client stays down"},
+      {"server-restart", "a server (disk intact) is down for 0.1 leases"},
+      {"client-clock-jump", "a client's wall clock jumps 2 leases forward or back"},
+      {"server-clock-jump", "a server's wall clock jumps 2 leases forward or back"},
+      {"partition", "a client's link is blocked one way for 2 leases"},
+      {"server-partition", "a link between servers is blocked or slow for 2 leases"},
+      {"delayed-write", "a request for the data is delayed by 1.5 to 3 leases"},
+      {"late-release", "a request for the lock is delayed by 1.5 to 3 leases"},
+      {"late-reply", "a reply is delayed by 1.5 to 3 leases"},
+      {"message-delay", "a message is delayed by up to 1/6 lease", false},
   };
   return all;
 }

@@ -29,12 +29,10 @@ struct ExhaustOptions {
 
 /// A fault that the search can inject.
 struct ExhaustKind {
-  std::string_view name;      // as in `lockstep list faults`: "delay"
-  std::string_view old_name;  // also accepted: "late"
+  std::string_view name;  // as in `lockstep list faults`
   std::string_view summary;
-  bool is_narrower = false;  // a name of `lockstep test`, which limits a kind to some targets
+  bool is_default = true;  // An empty list selects it.
 
-  /// Whether `kinds` has one of the two names. An empty list selects all that are not narrower.
   bool is_selected_by(const std::vector<std::string>& kinds) const;
 };
 const std::vector<ExhaustKind>& exhaustive_kinds();

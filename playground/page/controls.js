@@ -22,8 +22,8 @@ const amountSliders = {
     { label: "Clock jump", unit: "ms", factor: 1e6, min: -30000, max: 30000, step: 500 },
   "clock-drift":
     { label: "Clock drift", unit: "%", factor: 1e7, min: -50, max: 200, step: 1 },
-  "delay": { label: "Message delay", unit: "ms", factor: 1e6, min: 0, max: 10000, step: 50 },
-  "loss": { label: "Loss rate", unit: "%", factor: 1e4, min: 0, max: 100, step: 1 },
+  "message-delay": { label: "Delay", unit: "ms", factor: 1e6, min: 0, max: 10000, step: 50 },
+  "packet-loss": { label: "Loss rate", unit: "%", factor: 1e4, min: 0, max: 100, step: 1 },
   "duplicate": { label: "Duplication rate", unit: "%", factor: 1e4, min: 0, max: 100, step: 1 },
   "reorder": { label: "Reordering rate", unit: "%", factor: 1e4, min: 0, max: 100, step: 1 },
 };
@@ -267,7 +267,7 @@ export class Controls {
   }
 
   /**
-   * Creates a fieldset for a fault, whose name is like "gc-pause 1", or else a collapsed group.
+   * Creates a fieldset for a fault, whose name is like "pause 1", or else a collapsed group.
    * @param {string} name
    * @param {Field[]} fields
    * @param {boolean} freePlay

@@ -56,7 +56,8 @@ std::set<std::string> unreadable_services_in(const EventLog& log, const Deployme
 bool cuts_off(const FaultSpan& span, const Scenario& scenario, const std::string& node,
               WorldTime now) {
   if (span.kind == FaultKindId::partition) return span.to == never && span.targets.front() == node;
-  if (span.kind != FaultKindId::delay || span.targets.size() != 2 || span.targets.back() != node)
+  if (span.kind != FaultKindId::message_delay || span.targets.size() != 2 ||
+      span.targets.back() != node)
     return false;
   // A message is delayed by at least half of the amount.
   return span.fault < scenario.faults.size() &&

@@ -35,7 +35,7 @@ std::vector<Fault> CpuTimeWatch::equivalent_pauses(const Record& record, Duratio
     const bool outlasts_lease = simulated < lease && simulated + measured->second >= lease;
     if (measured->second < simulated / 2 && !outlasts_lease) continue;
     const Trigger when{.step = "granted", .client = client, .occurrence = occurrence};
-    pauses.push_back({"gc-pause", {client}, when, round_up(measured->second)});
+    pauses.push_back({"pause", {client}, when, round_up(measured->second)});
   }
   return pauses;
 }

@@ -18,8 +18,7 @@ constexpr Duration time_to_start = 300ms;
 constexpr std::size_t most_recent_occasions = 8;
 
 bool stops_a_node(const std::string& kind) {
-  return kind == FaultKindId::gc_pause || kind == FaultKindId::partition ||
-         kind == FaultKindId::crash;
+  return kind == FaultKindId::pause || kind == FaultKindId::partition || kind == FaultKindId::crash;
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ struct CampaignFailure {
 
 struct CampaignPage {
   SweepSummary sweep;
-  std::string drawn;  // "gc-pause, crash; one every 15s"; empty: not known
+  std::string drawn;  // "pause, crash; one every 15s"; empty: not known
   std::vector<CampaignFailure> failures;
 };
 

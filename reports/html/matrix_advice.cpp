@@ -72,11 +72,11 @@ LockUse use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     const MatrixResult result = matrix_result(cell);
     // If the lock's sources disagree, passing runs are not enough to recommend it.
     const bool passed = result.words == "ok" && cell.enough && cell.why.empty();
-    if (column == "RP2" && passed) with_fencing = LockUse::fenced_data;
-    if (column == "RP2" && result.worst.severity != Severity::fine) {
+    if (column == "fence-all" && passed) with_fencing = LockUse::fenced_data;
+    if (column == "fence-all" && result.worst.severity != Severity::fine) {
       with_fencing = LockUse::fencing_fails;
     }
-    if (column.starts_with("RP") || column == "FIFO") continue;
+    if (column.starts_with("fence-") || column == "FIFO") continue;
     worst = std::max(worst, result.worst.severity);
     two_holders = two_holders || cell.observed.starts_with('V');
   }

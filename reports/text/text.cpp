@@ -282,8 +282,7 @@ class RunText {
     return application() + field("Lock", scenario.lock + (values.empty() ? "" : " ") + values) +
            field("Workload", fmt::format("{}, {}", scenario.workload, clients_text(scenario))) +
            field("Resource",
-                 fmt::format("{} ({}): {}", alias_of(scenario.resource), name_of(scenario.resource),
-                             meaning_of(scenario.resource))) +
+                 fmt::format("{}: {}", name_of(scenario.resource), meaning_of(scenario.resource))) +
            field("Faults", faults_text(scenario.faults, outcome_)) +
            field("Run", fmt::format("{} s simulated, {}, {}, {}",
                                     to_text(WorldTime(outcome_.stats.simulated)),

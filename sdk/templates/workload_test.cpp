@@ -8,5 +8,5 @@ TEST(MyLock, FindsNothingWithoutFaults) {
 }
 
 TEST(MyLock, FindsALockThatPausesBreak) {
-  EXPECT_LOCK_VIOLATION("redis-setpx", scenario().workload("my-lock").faults({"gc-pause"}), 200);
+  EXPECT_LOCK_VIOLATION("redis-setpx", scenario().workload("my-lock").faults({"pause"}), 200);
 }

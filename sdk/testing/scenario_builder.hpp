@@ -1,5 +1,5 @@
 #pragma once
-// Scenarios said in the words of a test: scenario().clients(5).faults({"gc-pause"}).
+// Scenarios said in the words of a test: scenario().clients(5).faults({"pause"}).
 
 #include <string>
 #include <string_view>
@@ -16,7 +16,7 @@ class ScenarioBuilder {
  public:
   /// As in `lockstep list workloads`. Without a call: "counter".
   ScenarioBuilder& workload(std::string name);
-  /// What the protected resource checks. Without a call: nothing (RP0).
+  /// What the protected resource checks. Without a call: nothing (unfenced).
   ScenarioBuilder& resource(ResourcePolicy policy);
   ScenarioBuilder& clients(std::int64_t count);
   ScenarioBuilder& lasts(Duration simulated);

@@ -14,7 +14,7 @@ uname -srm
 as_user() { HOME=$PWD setpriv --reuid=nobody --regid=nogroup --clear-groups "$@"; }
 
 code=0
-as_user lockstep run ./worker.py --faults gc-pause --seed 3 -o out || code=$?
+as_user lockstep run ./worker.py --faults pause --seed 3 -o out || code=$?
 [[ $code == 1 ]] || { echo "error: expected exit code 1, got $code" && exit 1; }
 python3 - <<'END'
 import json

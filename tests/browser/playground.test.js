@@ -222,8 +222,8 @@ everywhere("in free play each field and button changes the run", { skip }, async
     () => field("clients").press("ArrowRight"),
     () => field("faults[0].lasts").click(),
     () => field("faults[0].targets").selectOption("client-2"),
-    () => page.getByRole("button", { name: "Remove gc-pause" }).click(),
-    () => field("faults+").selectOption("gc-pause"),
+    () => page.getByRole("button", { name: "Remove pause" }).click(),
+    () => field("faults+").selectOption("pause"),
     async () => {
       await page.getByText("All workload settings").click();
       await field("workload_settings.operations").fill("7");

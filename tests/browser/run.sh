@@ -34,7 +34,7 @@ rm -rf "${folder:?}/versus"
   -o "$folder/versus" >/dev/null
 cp "$folder/versus/versus.html" "$folder/versus.html"
 rm -rf "${folder:?}/campaign"
-"$lockstep" sweep redis-setpx --faults gc-pause --runs 100 -q --expect violation \
+"$lockstep" sweep redis-setpx --faults pause --runs 100 -q --expect violation \
   -o "$folder/campaign" >/dev/null
 # What its page says how to make of the first failure, word by word.
 for verb in odds envelope; do
@@ -42,7 +42,7 @@ for verb in odds envelope; do
   (cd "$folder/campaign" && "$lockstep" ${words#lockstep } -q >/dev/null)
 done
 rm -rf "${folder:?}/matrix"
-"$lockstep" matrix --locks redis-setpx,zk-seq,pg-for-update --faults 0,G,C,RP2 --runs 5 -q \
+"$lockstep" matrix --locks redis-setpx,zk-seq,pg-for-update --faults 0,G,C,fence-all --runs 5 -q \
   -o "$folder/matrix" >/dev/null || [[ $? -lt 64 ]]
 # Where ./dev playground was before; its tests are skipped otherwise.
 "$lockstep" playground -o "$folder/playground.html" >/dev/null 2>&1 || rm -f "$folder/playground.html"

@@ -119,7 +119,7 @@ class Play {
   Play& fault(std::string target, std::int64_t from, std::int64_t to, std::string text) {
     FaultSpan span;
     span.fault = record.faults.size();
-    span.kind = "gc-pause";
+    span.kind = "pause";
     span.targets = {std::move(target)};
     span.text = std::move(text);
     span.from = at_ms(from);

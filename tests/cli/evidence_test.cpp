@@ -45,7 +45,7 @@ TEST_F(NoFalsePass, ASweepAndItsCampaignGiveNoBoundForAnUntestedProperty) {
 }
 
 TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
-  lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "20", "--junit",
+  lockstep_with({"sweep", "redis-setpx", "--faults", "pause", "--runs", "20", "--junit",
                  path("j.xml"), "--export", "markdown=" + path("summary.md"), "--export",
                  "sarif=" + path("s.json")});
   EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| FAIL | no-lost-update"));

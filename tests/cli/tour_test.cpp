@@ -11,7 +11,7 @@ using testing::HasSubstr;
 TEST(List, ShowsEveryTable) {
   const Ran ran = lockstep_with({"list"});
   EXPECT_EQ(ran.code, ExitCode::met);
-  for (const char* name : {"redis-setpx", "counter", "gc-pause", "RP2", "belief-exclusion",
+  for (const char* name : {"redis-setpx", "counter", "pause", "fence-all", "belief-exclusion",
                            "owner-mutex", "outcome_json"}) {
     EXPECT_THAT(ran.out, HasSubstr(name));
   }
@@ -42,9 +42,9 @@ TEST(List, ANameShowsOneEntryWithItsSettings) {
   const std::string text = lockstep_with({"list", "locks", "redlock"}).out;
   EXPECT_EQ(first_line(text), "redlock");
   EXPECT_EQ(count_occurrences(text, "--set lease="), 1u);
-  for (const char* name : {"RP2", "fence-all"}) {
+  for (const char* name : {"fence-all", "fence-all"}) {
     EXPECT_THAT(field_of_each(run_json({"list", "resources", name}).at("resources"), "name"),
-                ElementsAre("RP2"));
+                ElementsAre("fence-all"));
   }
 }
 

@@ -10,7 +10,7 @@ using testing::HasSubstr;
 using Untested = ScratchFolder;
 
 TEST_F(Untested, ARunThatWasCutShortDoesNotSayThatNothingIsLost) {
-  lockstep_with({"run", "redis-setpx", "--faults", "gc-pause", "--seed", "2", "--swarm",
+  lockstep_with({"run", "redis-setpx", "--faults", "pause", "--seed", "2", "--swarm",
                  "--max-events", "600", "-o", path("cut")});
   const std::string page = content(path("cut/timeline.html"));
   expect_cli_golden("pages/cut_short",
@@ -19,32 +19,33 @@ TEST_F(Untested, ARunThatWasCutShortDoesNotSayThatNothingIsLost) {
 
 TEST_F(Untested, ASweepReportsRunsThatGaveUpInsteadOfARate) {
   const Ran some = lockstep_with(
-      {"sweep", "etcd-mutex", "--faults", "gc-pause", "--runs", "30", "--max-events", "1200"});
+      {"sweep", "etcd-mutex", "--faults", "pause", "--runs", "30", "--max-events", "1200"});
   EXPECT_THAT(some.out, testing::ContainsRegex("first at seed [0-9]+; [0-9]+ inconclusive"));
   const Ran all = lockstep_with(
-      {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "10", "--max-events", "20", "-v"});
+      {"sweep", "redis-setpx", "--faults", "pause", "--runs", "10", "--max-events", "20", "-v"});
   EXPECT_THAT(all.out, HasSubstr("runs gave up"));
   EXPECT_THAT(all.out, HasSubstr("passed in 0 of 10 runs"));
 }
 
 TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {
-  lockstep_with({"sweep", "redis-setnx", "--faults", "gc-pause", "--runs", "5", "--no-shrink", "-o",
+  lockstep_with({"sweep", "redis-setnx", "--faults", "pause", "--runs", "5", "--no-shrink", "-o",
                  path("sweep")});
   const std::string page = content(path("sweep/index.html"));
   expect_cli_golden("sweep/page", mask_numbers(visible_text(page)));
 }
 
 TEST_F(Untested, VersusLabelsAMetricAsAMetric) {
-  const Ran ran = lockstep_with({"versus", "redis-fence-atomic", "redis-fence-atomic:resource=RP2",
-                                 "--faults", "gc-pause", "-o", path("vs")});
+  const Ran ran =
+      lockstep_with({"versus", "redis-fence-atomic", "redis-fence-atomic:resource=fence-all",
+                     "--faults", "pause", "-o", path("vs")});
   EXPECT_THAT(ran.out, testing::ContainsRegex("INFO +loss-detection\n +A +client-"));
   EXPECT_THAT(content(path("vs/versus.html")), HasSubstr("loss-detection</code></th><td>client-"));
 }
 
 TEST_F(Untested, VersusWarnsOfAFaultThatWasNeverInjected) {
-  const Ran ran = lockstep_with(
-      {"versus", "redis-setpx", "pg-xact", "--faults", "gc-pause", "--duration", "1s"});
-  EXPECT_THAT(ran.out, HasSubstr("warning: B: the fault gc-pause was never injected"));
+  const Ran ran =
+      lockstep_with({"versus", "redis-setpx", "pg-xact", "--faults", "pause", "--duration", "1s"});
+  EXPECT_THAT(ran.out, HasSubstr("warning: B: the fault pause was never injected"));
 }
 
 TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {

@@ -85,10 +85,10 @@ TEST(Usage, AListByCommasIsOneWordAndNamesSomething) {
   const Ran none = lockstep_with({"sweep", "redis-setpx", "--faults", ",", "--runs", "2"});
   EXPECT_EQ(none.code, ExitCode::usage);
   expect_cli_golden("usage/empty_list", none.err);
-  const Ran before = lockstep_with({"sweep", "--faults", "gc-pause,crash", "--faults=clock-jump",
+  const Ran before = lockstep_with({"sweep", "--faults", "pause,crash", "--faults=clock-jump",
                                     "redis-setpx", "--runs", "2", "--json", "-q"});
   EXPECT_THAT(before.out, HasSubstr("\"lock\": \"redis-setpx\""));
-  EXPECT_THAT(before.out, HasSubstr("\"gc-pause\""));
+  EXPECT_THAT(before.out, HasSubstr("\"pause\""));
   EXPECT_THAT(before.out, HasSubstr("\"clock-jump\""));
 }
 
@@ -169,7 +169,7 @@ TEST(Usage, AnInterruptedEnvelopeIsDrawnWhereItWasMeasured) {
   EnvelopeOptions options;
   options.columns = 4;
   Envelope envelope;
-  envelope.x = {.name = "pause", .fault = "gc-pause", .length = true, .high = 3 * second};
+  envelope.x = {.name = "pause", .fault = "pause", .length = true, .high = 3 * second};
   envelope.y = {.name = "lease", .length = true, .high = 3 * second};
   const std::vector<Stretch> safe{{PointState::safe, 0, 3 * second}};
   envelope.columns = {{0, safe}, {second, safe}};

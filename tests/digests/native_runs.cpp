@@ -30,7 +30,7 @@ faults = [{kind = "state-loss", targets = ["redis-1"], at = "4s", lasts = "100ms
 clients = 8
 duration = "3s"
 lock_settings = {pool_size = 1, min_pool_size = 1}
-faults = [{kind = "gc-pause", targets = ["pg-1"], at = "1ms", lasts = "2s"},
+faults = [{kind = "pause", targets = ["pg-1"], at = "1ms", lasts = "2s"},
           {kind = "crash", targets = ["pgbouncer-1"], at = "500ms", lasts = "100ms"}])"};
 
 void print_run(const Scenario& scenario) {

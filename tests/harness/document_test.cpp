@@ -64,7 +64,7 @@ Readings readings_of_sleepers(bool asks) {
     Scenario scenario = document(seed);
     scenario.workload_settings.put("check", asks);
     Fault pause;
-    pause.kind = "gc-pause";
+    pause.kind = "pause";
     pause.targets = {"self"};
     pause.lasts = 6s;
     pause.when.step = "read";

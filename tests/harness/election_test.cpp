@@ -26,7 +26,7 @@ Counts elections(ResourcePolicy policy) {
     fill_defaults(scenario);
     scenario.lock_settings.put("lease", Duration(2s));
     Fault pause;
-    pause.kind = "gc-pause";
+    pause.kind = "pause";
     pause.targets = {"self"};
     pause.lasts = 3s;
     pause.when.step = "checked";

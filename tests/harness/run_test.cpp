@@ -66,7 +66,7 @@ Scenario paused_between_check_and_write() {
   Scenario scenario = small("redis-setpx");
   scenario.clients = 2;
   Fault pause;
-  pause.kind = "gc-pause";
+  pause.kind = "pause";
   pause.targets = {"self"};
   pause.when.step = "checked";
   pause.lasts = 3s;
@@ -188,7 +188,7 @@ TEST(Draw, StrikesAboutAsOftenAsAsked) {
   DrawOptions options;
   options.base = small("redis-setpx");
   options.base.duration = 100s;
-  options.faults = {"gc-pause", "partition"};
+  options.faults = {"pause", "partition"};
   for (const Duration every : {Duration(1s), Duration(10s)}) {
     options.fault_every = every;
     std::size_t faults = 0;
@@ -259,7 +259,7 @@ TEST(Problems, RefuseAFaultThatCouldNotStrike) {
     const auto problems = problems_of(scenario);
     return problems.empty() ? "" : problems.front().where + ": " + problems.front().what;
   };
-  Fault pause{.kind = "gc-pause", .targets = {"self"}, .when = {.step = "checked"}};
+  Fault pause{.kind = "pause", .targets = {"self"}, .when = {.step = "checked"}};
   EXPECT_EQ(says(pause), "");
   pause.when.client = "client-9";
   EXPECT_THAT(says(pause), testing::HasSubstr("faults[0].client: there is no client"));

@@ -133,7 +133,7 @@ TEST(Shrink, SLOW_JoinsFaultsOfWhichNoneCanGo) {
 
 Fault lossy(std::vector<std::string> targets, std::int64_t amount) {
   Fault fault;
-  fault.kind = "loss";
+  fault.kind = "packet-loss";
   fault.targets = std::move(targets);
   fault.amount = amount;
   fault.lasts = 3s;
@@ -222,7 +222,7 @@ RC_GTEST_PROP(JoinedFault, CutsEveryLinkThatTheTwoCut, ()) {
 TEST(JoinedFault, IsNeverOneOfTwoKindsNorAPauseOfTwo) {
   const Fault loss = lossy({"client-1", "redis-1"}, 1);
   Fault pause = lossy({"client-1"}, 0);
-  pause.kind = "gc-pause";
+  pause.kind = "pause";
   EXPECT_FALSE(joined_fault(loss, pause));
   EXPECT_FALSE(joined_fault(pause, pause));
 }
@@ -262,7 +262,7 @@ TEST(Shrink, ATakenClientTakesItsFaultsAndTheOthersKeepTheirs) {
   scenario.clients = 3;
   for (const char* target : {"client-1", "client-2", "client-3", "redis-1"}) {
     Fault fault;
-    fault.kind = "gc-pause";
+    fault.kind = "pause";
     fault.targets = {target};
     fault.when.client = target == std::string("redis-1") ? "client-3" : "";
     scenario.faults.push_back(fault);

@@ -17,7 +17,7 @@ ScenarioOf small_universes() {
   options.base.duration = 4s;
   fill_defaults(options.base);
   options.base.lock_settings.put("lease", Duration(1s));
-  options.faults = {"gc-pause", "clock-jump", "partition"};
+  options.faults = {"pause", "clock-jump", "partition"};
   return [options](std::uint64_t seed) { return draw(options, seed); };
 }
 
@@ -63,7 +63,7 @@ TEST(Sweep, CountsTheHoldsUpToTheFirstViolationOfEachRun) {
 TEST(Sweep, SLOW_TheChanceOfAHoldDoesNotFallAsRunsGrowLonger) {
   DrawOptions drawn;
   fill_defaults(drawn.base);
-  drawn.faults = {"gc-pause"};
+  drawn.faults = {"pause"};
   drawn.swarm = false;  // at random times, so that the chance is the same all the time
   const auto chance = [&](Duration length, std::uint64_t runs) {
     drawn.base.duration = length;
@@ -96,7 +96,7 @@ TEST(Sweep, SLOW_APromiseIsBrokenOnlyByARunThatMadeIt) {
   drawn.base.lock = "redis-watchdog";  // promises effects while nothing strikes, and only then
   drawn.base.duration = 30s;
   fill_defaults(drawn.base);
-  drawn.faults = {"partition", "delay"};
+  drawn.faults = {"partition", "message-delay"};
   drawn.swarm = true;
   SweepOptions options;
   options.runs = 60;

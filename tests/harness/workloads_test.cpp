@@ -77,7 +77,7 @@ TEST_P(EveryWorkload, IsSafeUnderPausesWhereTheResourceChecksTokensOfReadsAndWri
     scenario.lock_settings.put("lease", Duration(1s));
     scenario.resource = ResourcePolicy::fence_all;
     for (const char* step : {"checked", "wrote", "read"}) {
-      Fault pause{.kind = "gc-pause", .targets = {"self"}, .when = {.step = step}};
+      Fault pause{.kind = "pause", .targets = {"self"}, .when = {.step = step}};
       pause.when.occurrence = static_cast<std::uint32_t>(seed);
       pause.lasts = 2500ms;
       scenario.faults.push_back(pause);
@@ -114,7 +114,7 @@ Scenario fenced_between_debit_and_credit(std::string mode) {
   scenario.resource = ResourcePolicy::fence_all;
   scenario.workload_settings.put("mode", std::move(mode));
   scenario.lock_settings.put("lease", Duration(2s));
-  Fault pause{.kind = "gc-pause", .targets = {"self"}, .when = {.step = "wrote"}, .lasts = 6s};
+  Fault pause{.kind = "pause", .targets = {"self"}, .when = {.step = "wrote"}, .lasts = 6s};
   pause.when.client = "client-1";
   scenario.faults.push_back(pause);
   return scenario;

@@ -135,7 +135,7 @@ TEST(Nemesis, AFaultAimedAtAStepFallsBeforeWhatComesNext) {
 
 TEST(FaultKindIds, NameKindsThatExist) {
   for (const std::string_view name : fault_kind_names) EXPECT_NE(find_fault_kind(name), nullptr);
-  EXPECT_TRUE("gc-pause" == FaultKindId::gc_pause);
+  EXPECT_TRUE("pause" == FaultKindId::pause);
   EXPECT_TRUE("sigterm" == FaultKindId::sigterm);
 }
 

@@ -87,7 +87,7 @@ TEST_F(FiveServers, TheMinorityHasTheLeaderAndTheMajorityIsTheRest) {
 
 TEST_F(FiveServers, ARoleIsResolvedWhenTheFaultIsInjected) {
   leaders_ = {{"db-1", 1}};
-  inject({.kind = "gc-pause", .targets = {"db:leader"}, .when = {}});
+  inject({.kind = "pause", .targets = {"db:leader"}, .when = {}});
   leaders_.push_back({"db-2", 2});
   world_.run_until(WorldTime{} + 2s);
   ASSERT_EQ(spans_.size(), 1u);

@@ -21,7 +21,7 @@ cp "$directory"/lockstep-dev_*_"$(dpkg --print-architecture)".deb "$root/lockste
 # The command works without the development package.
 apt_install /lockstep.deb
 inside lockstep --version
-quietly lockstep sweep redis-setpx --faults gc-pause --runs 50 --expect violation -q
+quietly lockstep sweep redis-setpx --faults pause --runs 50 --expect violation -q
 quietly lockstep demo -o /tmp/demo
 inside sh -c 'test -s /usr/share/bash-completion/completions/lockstep'
 inside rm -rf /tmp/demo
@@ -34,7 +34,7 @@ quietly cmake -S /example -B /example/build
 quietly cmake --build /example/build
 quietly ctest --test-dir /example/build --output-on-failure
 quietly lockstep sweep --plugin /example/build/libfenced_lock.so fenced-lock --resource fence-all \
-  --faults gc-pause --runs 50
+  --faults pause --runs 50
 test_new_project CXX=g++
 inside sh -c 'rm -rf /example /new_project.sh /fetch.cmake /tmp/*'
 

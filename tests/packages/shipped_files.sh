@@ -26,7 +26,7 @@ if grep 'seccomp=' doctor.txt && [ "${LOCKSTEP_REQUIRE_PROGRAMS:-0}" = 0 ]; then
 fi
 mkdir libraries # A project's unrelated directory must not hide the test programs.
 code=0
-"$lockstep" libraries flock --faults no-fault,gc-pause --runs 1 >table.txt || code=$?
+"$lockstep" libraries flock --faults no-fault,pause --runs 1 >table.txt || code=$?
 cat table.txt
 test $code = 0
 grep -E '^  PASS +flock +passed no-fault, pause$' table.txt

@@ -26,7 +26,7 @@ install -m 644 "$tarball" "$root/lockstep.tar.gz"
 as_user tar -xzf /lockstep.tar.gz
 bin=$(cd "$root" && echo home/user/lockstep-*/bin)
 as_user "/$bin/lockstep" demo -o /tmp/demo
-as_user "/$bin/lockstep" sweep redis-setpx --faults gc-pause --runs 50 --expect violation -q
+as_user "/$bin/lockstep" sweep redis-setpx --faults pause --runs 50 --expect violation -q
 test_installation "/${bin%/bin}"
 compiler=g++-$(sed -n 's/.*GNU \([0-9]*\).*/\1/p' "$root/${bin%/bin}"/lib/cmake/lockstep/lockstep-made-by.cmake)
 apt_install "$compiler" cmake make

@@ -72,7 +72,7 @@ workload = "program"
 clients = 2
 duration = "16s"
 lock_settings.command = "/usr/bin/python3 worker.py"
-faults = [{ kind = "gc-pause", targets = ["self"], step = "read", lasts = "13s" }]
+faults = [{ kind = "pause", targets = ["self"], step = "read", lasts = "13s" }]
 """
 
 

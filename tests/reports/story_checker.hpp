@@ -173,7 +173,7 @@ class StoryChecker {
       }
       case Source::Of::fault: {
         const std::string& kind = record_.faults.at(step.source.index).kind;
-        const bool stops = kind == "gc-pause" || kind == "crash" || kind == "power-loss";
+        const bool stops = kind == "pause" || kind == "crash" || kind == "power-loss";
         return !stops || in_trace_at(step.at, event.nodes);
       }
       case Source::Of::trace:

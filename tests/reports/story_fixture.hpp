@@ -32,7 +32,7 @@ class StoryFixture {
     scenario.clients = 2;
     scenario.seed = 42;
     Fault pause;
-    pause.kind = "gc-pause";
+    pause.kind = "pause";
     pause.targets = {"client-1"};
     pause.when = {.step = "checked", .client = "client-1"};
     pause.lasts = 12400ms;
@@ -119,7 +119,7 @@ class StoryFixture {
     access(19600, 1, true, 42, 42, 41);
     access(22503, 0, true, 42, 43, 41);
     record.faults = {{.fault = 0,
-                      .kind = "gc-pause",
+                      .kind = "pause",
                       .targets = {"client-1"},
                       .text = "client-1 paused for 12.4 s",
                       .from = ms(10102),

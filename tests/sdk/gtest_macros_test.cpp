@@ -17,15 +17,15 @@ TEST(InATest, ALockIsSafeWhenNothingGoesWrong) {
 }
 
 TEST(InATest, TheGapIsFound) {
-  EXPECT_LOCK_VIOLATION("my-lock", scenario().faults({"gc-pause"}), 40);
+  EXPECT_LOCK_VIOLATION("my-lock", scenario().faults({"pause"}), 40);
 }
 
 TEST(InATest, AFailureTellsSeedStoryReplayAndTimeline) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-failures-of-a-test";
   setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
-  const LockJudgement judged = judge_lock("my-lock", scenario().faults({"gc-pause"}), 40);
+  const LockJudgement judged = judge_lock("my-lock", scenario().faults({"pause"}), 40);
   EXPECT_FALSE(judged.as_expected);
-  for (const char* part : {"my-lock is not safe under counter, gc-pause", "was violated in",
+  for (const char* part : {"my-lock is not safe under counter, pause", "was violated in",
                            "  seed      ", "  replay    ", "lockstep replay ", "  timeline  "}) {
     EXPECT_THAT(judged.message, HasSubstr(part));
   }
@@ -39,7 +39,7 @@ TEST(InATest, ASavedFailureIsReusedButNeverOverwritten) {
   std::filesystem::remove_all(folder);
   setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
   const auto timeline = [] {
-    const std::string message = judge_lock("my-lock", scenario().faults({"gc-pause"}), 40).message;
+    const std::string message = judge_lock("my-lock", scenario().faults({"pause"}), 40).message;
     EXPECT_THAT(message, HasSubstr("lockstep replay '"));
     return message.substr(message.find("  timeline  ") + 12);
   };
@@ -54,7 +54,7 @@ TEST(InATest, ASavedFailureIsReusedButNeverOverwritten) {
 TEST(InATest, ALockThatLosesUpdatesIsNotSafeAlthoughItKeepsItsGuarantees) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep failures of data";
   setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
-  const ScenarioBuilder paused = scenario().faults({"gc-pause"});
+  const ScenarioBuilder paused = scenario().faults({"pause"});
   EXPECT_FALSE(judge_lock("redis-setpx-lease", paused, 40, Expected::violation).as_expected);
   EXPECT_THAT(judge_lock("redis-setpx-lease", paused, 40).message,
               HasSubstr("no-lost-update was violated"));

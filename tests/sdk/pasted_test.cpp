@@ -72,7 +72,7 @@ class PastedOf : public Pasted, public testing::WithParamInterface<std::string> 
 
 TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
   const std::string sweep =
-      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 --strategy " + GetParam();
+      "lockstep sweep redis-setpx --faults pause -d 30s --runs 12 --strategy " + GetParam();
   const Said swept = type(sweep + " --junit junit.xml");
   EXPECT_EQ(swept.code, 1) << swept.text;
   expect_two_holders(type(after("Reproduce  ", swept.text)));
@@ -81,7 +81,7 @@ TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
 
 TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
   const Said swept = type(
-      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 -o "
+      "lockstep sweep redis-setpx --faults pause -d 30s --runs 12 -o "
       "'my runs' --junit junit.xml --strategy " +
       GetParam());
   EXPECT_EQ(swept.code, 1) << swept.text;
@@ -99,7 +99,7 @@ INSTANTIATE_TEST_SUITE_P(SLOW_Each, PastedOf, testing::Values("random"),
 
 TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
   const Said swept = type(
-      "lockstep sweep redis-setpx --faults gc-pause -d 20s --runs 24 "
+      "lockstep sweep redis-setpx --faults pause -d 20s --runs 24 "
       "--strategy targeted --shard 2/2");
   EXPECT_EQ(swept.code, 1) << swept.text;
   expect_two_holders(type(after("Reproduce  ", swept.text)));
@@ -107,7 +107,7 @@ TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
 
 TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   const std::string name = "'q $(touch PWNED).sqlite'";
-  type("lockstep sweep redis-setpx --faults gc-pause -d 20s -n 8 -q --campaign " + name);
+  type("lockstep sweep redis-setpx --faults pause -d 20s -n 8 -q --campaign " + name);
   const Said told = type("lockstep campaign " + name);
   EXPECT_EQ(told.code, 1) << told.text;
   const Said small = type(after("Shrink     ", told.text));
@@ -120,12 +120,12 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
 }
 
 TEST_F(Pasted, ARunIsReplayedFromAFolderOfTwoWords) {
-  const Said run = type("lockstep run redis-setpx --faults gc-pause -o 'my run'");
+  const Said run = type("lockstep run redis-setpx --faults pause -o 'my run'");
   expect_two_holders(type(after("Reproduce  ", run.text)));
 }
 
 TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
-  type("lockstep run redis-setpx -w inventory -r RP2 -d 10s -o calm");
+  type("lockstep run redis-setpx -w inventory -r fence-all -d 10s -o calm");
   for (const std::string verb : {"shrink", "odds"}) {
     const Said refused = type("lockstep " + verb + " calm");
     EXPECT_EQ(refused.code, 65) << refused.text;
@@ -140,7 +140,7 @@ TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
 TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
   // Of redlock under these, seed 102 breaks a promise; seed 2 harms the resource alone.
   const Said swept = type(
-      "lockstep sweep redlock --faults gc-pause,clock-jump,partition -n 120 -q -o X --campaign "
+      "lockstep sweep redlock --faults pause,clock-jump,partition -n 120 -q -o X --campaign "
       "x.sqlite");
   EXPECT_EQ(swept.code, 1) << swept.text;
   EXPECT_EQ(type("lockstep explain X").code, 1);
@@ -154,7 +154,7 @@ TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
 TEST_F(Pasted, SLOW_CiTellsWhereToLook) {
   const Said checked = type(
       "mkdir 'my checks'; echo '{\"schema_version\": 1, \"checks\": [{\"name\": \"two\", \"lock\": "
-      "\"redis-setpx\", \"faults\": [\"gc-pause\", \"crash\"], \"runs\": 8, \"expect\": "
+      "\"redis-setpx\", \"faults\": [\"pause\", \"crash\"], \"runs\": 8, \"expect\": "
       "\"safe\"}]}' > 'my checks/lockstep.json'; lockstep ci 'my checks/lockstep.json' -q");
   EXPECT_EQ(checked.code, 1) << checked.text;
   const std::string command = "lockstep replay" + after("lockstep replay", checked.text);

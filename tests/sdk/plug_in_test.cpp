@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr const char* pauses = " --faults gc-pause ";
+constexpr const char* pauses = " --faults pause ";
 
 TEST(PlugIn, IsListedWithWhatItClaims) {
   const Said said = with_plugin("template_redis", "list", "locks -v");
@@ -32,9 +32,9 @@ TEST(PlugIn, IsFoundThroughTheEnvironment) {
 
 TEST(PlugIn, SLOW_EveryTemplateIsSafeInCalmAndHasAGap) {
   for (const auto& [library, fault] :
-       {std::pair("template_redis", "gc-pause"), std::pair("template_zookeeper", "gc-pause"),
-        std::pair("template_etcd", "gc-pause"), std::pair("template_sql", "crash"),
-        std::pair("template_raft", "gc-pause"), std::pair("template_own_server", "crash")}) {
+       {std::pair("template_redis", "pause"), std::pair("template_zookeeper", "pause"),
+        std::pair("template_etcd", "pause"), std::pair("template_sql", "crash"),
+        std::pair("template_raft", "pause"), std::pair("template_own_server", "crash")}) {
     const Said calm = with_plugin(library, "sweep", "my-lock --runs 30 --faults none");
     EXPECT_EQ(calm.code, 0) << library << "\n" << calm.text;
     const std::string hunt = std::string("my-lock --runs 60 --expect violation --faults ") + fault;

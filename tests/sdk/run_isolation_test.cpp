@@ -12,7 +12,7 @@ namespace lockstep {
 namespace {
 
 Said sweep(const std::string& arguments) {
-  return with_plugin("stateful", "sweep", arguments + " --faults gc-pause --json -q");
+  return with_plugin("stateful", "sweep", arguments + " --faults pause --json -q");
 }
 
 /// Returns the text of the first JSON field with this name, or "" if there is none.

@@ -8,8 +8,8 @@
 // Source: M. Burrows, "The Chubby lock service for loosely-coupled distributed systems" (OSDI
 // 2006); lease 12 s, grace period 45 s, lock delay up to a minute. A lock is held through a handle,
 // which an acquire opens and its release, or giving up, closes. Fencing token: the lock's
-// generation, the third part of a sequencer. Under RP4 the cell checks the sequencer as it reads
-// and writes the resource's file.
+// generation, the third part of a sequencer. Under same-store the cell checks the sequencer as it
+// reads and writes the resource's file.
 //
 // chubby-no-jeopardy: the application goes on while the master is silent, until it is told.
 // chubby-no-lock-delay: a lost holder's lock is free at once.

@@ -1,6 +1,6 @@
 #pragma once
-// The protected resource as rows of the lock's own database (policy RP4): a value and a version
-// that counts its writes.
+// The protected resource as rows of the lock's own database (policy same-store): a value and a
+// version that counts its writes.
 
 #include <map>
 #include <string>

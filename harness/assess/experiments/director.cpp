@@ -232,7 +232,7 @@ class Director final : public FaultDirector, private DirectorState {
     target_ = client;
     std::vector<Fault> faults;
     if (chosen.holds_client > 0s)
-      faults.push_back(noted(aim::fault_of("gc-pause", {"self"}, chosen.holds_client), index, now));
+      faults.push_back(noted(aim::fault_of("pause", {"self"}, chosen.holds_client), index, now));
     faults.push_back(noted(chosen.fault, index, now));
     return faults;
   }
@@ -241,7 +241,7 @@ class Director final : public FaultDirector, private DirectorState {
     run_.attempts_of_faults.push_back(attempt);
     if (fault.detail == all_idle_detail) idle_until_ = now + Duration(fault.amount);
     injected_at_ = now;
-    if (fault.kind == FaultKindId::delay)
+    if (fault.kind == FaultKindId::message_delay)
       delivered_at_ = now + fault.lasts + Duration(fault.amount);
     latest_end_ = std::max(
         latest_end_,

@@ -22,17 +22,20 @@ namespace lockstep {
 namespace {
 
 struct FaultAxis {
-  const char* word;
   const char* kind;
   bool length;
   std::int64_t percent;  // how much one percent is; 0: a length of time
 };
 
 constexpr FaultAxis fault_axes[] = {
-    {"pause", "gc-pause", true, 0},      {"crash", "crash", true, 0},
-    {"partition", "partition", true, 0}, {"delay", "delay", false, 0},
-    {"jump", "clock-jump", false, 0},    {"drift", "clock-drift", false, 10'000'000},
-    {"loss", "loss", false, 10'000},     {"duplicate", "duplicate", false, 10'000},
+    {"pause", true, 0},
+    {"crash", true, 0},
+    {"partition", true, 0},
+    {"message-delay", false, 0},
+    {"clock-jump", false, 0},
+    {"clock-drift", false, 10'000'000},
+    {"packet-loss", false, 10'000},
+    {"duplicate", false, 10'000},
 };
 
 std::optional<std::int64_t> parse_length(const std::string& text) {
@@ -426,8 +429,7 @@ std::vector<std::string> axes_for(const Scenario& scenario, const std::string& l
     const auto fault = std::ranges::find(scenario.faults, axis.kind, &Fault::kind);
     if (fault == scenario.faults.end()) continue;
     if (axis.length && fault->lasts > Duration::zero()) {
-      axes.push_back(
-          fmt::format("{}=0..{}", shown_name_of_fault(axis.kind), one_word(fault->lasts * 2)));
+      axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(fault->lasts * 2)));
     } else if (axis.percent == 0 && !axis.length && fault->amount != 0) {
       const Duration most(std::abs(fault->amount) * 2);
       axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(most)));
@@ -450,7 +452,7 @@ std::vector<std::string> axes_for(const Scenario& scenario, const std::string& l
 
 std::vector<std::string> axis_words() {
   std::vector<std::string> words;
-  for (const FaultAxis& axis : fault_axes) words.push_back(shown_name_of_fault(axis.kind));
+  for (const FaultAxis& axis : fault_axes) words.emplace_back(axis.kind);
   return words;
 }
 
@@ -465,9 +467,9 @@ Result<Axis> parse_axis(const std::string& text, const Scenario& base) {
   const std::string ends[] = {text.substr(equals + 1, dots - equals - 1), text.substr(dots + 2)};
   const FaultAxis* known = nullptr;
   for (const FaultAxis& one : fault_axes) {
-    if (axis.name == one.word || axis.name == one.kind) known = &one;
+    if (axis.name == one.kind) known = &one;
   }
-  if (known != nullptr) axis.name = known->word;  // JSON has the same name for both spellings
+  if (known != nullptr) axis.name = known->kind;  // JSON has the same name for both spellings
   if (axis.name == "ttl" && setting_of(base, "ttl") == nullptr) {
     axis.name = find_backend(base.lock)->lease;
   }

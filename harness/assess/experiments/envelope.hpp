@@ -10,7 +10,6 @@
 #include "core/result.hpp"
 #include "core/scenario.hpp"
 #include "harness/contained.hpp"
-#include "harness/fault_name.hpp"
 
 namespace lockstep {
 
@@ -24,7 +23,7 @@ struct Axis {
   std::int64_t high = 0;
 
   /// The name in text.
-  std::string label() const { return fault.empty() ? name : shown_name_of_fault(fault); }
+  std::string label() const { return fault.empty() ? name : fault; }
   /// "4.2%", "3.5 s", "7".
   std::string told(std::int64_t value) const;
   /// The value so many `parts` of the way from low to high.

@@ -159,7 +159,7 @@ std::vector<Heartbeat> session_heartbeats(const Outcome& fault_free) {
 
 Scenario with_fault_before(const Heartbeat& heartbeat, Fault fault, const Outcome& fault_free) {
   fault.when = {.at = heartbeat.sent - heartbeat.lead};
-  if (fault.kind == FaultKindId::delay && !heartbeat.server.empty())
+  if (fault.kind == FaultKindId::message_delay && !heartbeat.server.empty())
     fault.targets.front() = heartbeat.server;
   std::ranges::replace(fault.targets, std::string("self"), heartbeat.client);
   Scenario scenario = fault_free.scenario;

@@ -101,7 +101,7 @@ class MarginSearch {
       const WorldTime middle = refused + (granted - refused) / 2;
       Scenario later = paused;
       const WorldTime from = first->refusal.at - lead;
-      later.faults.push_back({"gc-pause", {first->refusal.client}, {.at = from}, middle - from});
+      later.faults.push_back({"pause", {first->refusal.client}, {.at = from}, middle - from});
       const std::optional<Takeover> next = takeover_in(run_(later), one);
       (next && next->refusal.at >= middle ? refused : granted) = middle;
     }

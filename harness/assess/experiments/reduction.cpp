@@ -122,7 +122,7 @@ void Reduction::try_controls() {
     if (!scenario_.faults.empty()) keep(std::move(control));
   }
   // A pause destroys nothing. It may only have hastened a leak, which a longer run shows too.
-  const auto is_pause = [](const Fault& fault) { return fault.kind == FaultKindId::gc_pause; };
+  const auto is_pause = [](const Fault& fault) { return fault.kind == FaultKindId::pause; };
   if (type_.is_program && symptom_.kind == FindingKind::bug && !scenario_.faults.empty() &&
       symptom_.property == "deadlock-freedom" && std::ranges::all_of(scenario_.faults, is_pause)) {
     Scenario longer = without_faults(scenario_, 1).front();

@@ -118,7 +118,7 @@ Fault fault_of_one_server(const char* kind, const Scenario& scenario, const Back
 }
 
 void pause_server(Scenario& scenario, const Backend& backend, Random& random) {
-  scenario.faults.push_back(fault_of_one_server("gc-pause", scenario, backend, random));
+  scenario.faults.push_back(fault_of_one_server("pause", scenario, backend, random));
 }
 
 /// Clients can still reach the server.

@@ -41,7 +41,7 @@ void impatient_clients(Scenario& scenario, const Backend&, Random& random) {
 /// The seeds take turns at the steps of a hold.
 void pause_holder_once(Scenario& scenario, const Backend&, Random&) {
   constexpr std::array steps{"checked", "granted", "checked", "read"};
-  Fault pause = aim::fault_of("gc-pause", {"self"}, aim::lease_of(scenario) * 5 / 2);
+  Fault pause = aim::fault_of("pause", {"self"}, aim::lease_of(scenario) * 5 / 2);
   pause.when.step = steps.at(scenario.seed % steps.size());
   pause.when.occurrence = static_cast<std::uint32_t>(1 + scenario.seed % 3);
   scenario.faults.push_back(std::move(pause));

@@ -69,15 +69,15 @@ PointFaults with_both_endings(const PointFault& fault, const Profile& profile) {
 }
 
 PointFaults pauses(Duration length, const Profile& profile) {
-  return with_both_endings(on_self("gc-pause", length), profile);
+  return with_both_endings(on_self("pause", length), profile);
 }
 
 /// Whether a rival comes along during a pause is partly luck, so a write gets a second one.
 PointFaults short_pauses(const Point& point, const Profile& profile, const Scenario&) {
   const Duration length = profile.type.tolerated_delay;
-  if (!point.changes) return {on_self("gc-pause", length)};
+  if (!point.changes) return {on_self("pause", length)};
   if (profile.has_holds) return pauses(length, profile);
-  return {on_self("gc-pause", length), on_self("gc-pause", rounded_up(length / 4))};
+  return {on_self("pause", length), on_self("pause", rounded_up(length / 4))};
 }
 
 PointFaults crashes(const Point& point, const Profile&, const Scenario&) {
@@ -92,7 +92,7 @@ PointFaults crashes_in_slow_broadcasts(const Point& point, const Profile& profil
   if (point.end_of_broadcast.empty() || !point.takes_effect) return {};
   PointFault crash = on_self("crash", restart_time);
   crash.fault.when.step = point.end_of_broadcast;
-  return {followed_by(on_self("gc-pause", profile.type.tolerated_delay), crash)};
+  return {followed_by(on_self("pause", profile.type.tolerated_delay), crash)};
 }
 
 PointFaults deploys(const Point& point, const Profile&, const Scenario&) {
@@ -106,7 +106,7 @@ PointFaults resets(const Point& point, const Profile& profile, const Scenario& s
   PointFaults faults = once_and_twice(reset, point.takes_effect && point.recurs);
   // A repeated release does harm only if a rival has got the lock meanwhile.
   if (faults.size() > 1 && profile.has_holds && (point.ends_something || profile.type.hides_grants))
-    faults.push_back(followed_by(reset, on_self("gc-pause", profile.type.tolerated_delay)));
+    faults.push_back(followed_by(reset, on_self("pause", profile.type.tolerated_delay)));
   // Only a real library can treat the end of the stream differently from a reset.
   if (point.takes_effect && point.recurs && profile.type.is_program)
     faults.push_back(on_self("connection-reset", {}, "close"));
@@ -169,7 +169,7 @@ PointFaults release_races(const Point& point, const Profile& profile, const Scen
 
 /// Without a known lock, there may still be a timeout after which another client takes over.
 PointFaults long_pauses(const Point& point, const Profile& profile, const Scenario&) {
-  PointFault pause = on_self("gc-pause", beyond_lease(profile));
+  PointFault pause = on_self("pause", beyond_lease(profile));
   if (profile.type.lease > longest_busy_lease && profile.type.is_program) {
     pause.fault.detail = all_idle_detail;
     pause.fault.amount = profile.type.lease.count();
@@ -200,7 +200,7 @@ PointFaults slow_holders(const Point& point, const Profile& profile, const Scena
   if (profile.shortest_lease > 0s)
     length = std::min(length, profile.shortest_lease * 9 / 10 - profile.work);
   if (length < type.tolerated_delay * 3 / 2) return {};
-  return {on_self("gc-pause", rounded_up(length))};
+  return {on_self("pause", rounded_up(length))};
 }
 
 /// A program's work cannot be lengthened from outside, but a server that it uses can be slow.
@@ -213,7 +213,7 @@ PointFaults long_work(const Point& point, const Profile& profile, const Scenario
       point.changes || point.server.empty() || !profile.type.lease_is_known) {
     return {};
   }
-  PointFault slow = on_self("delay", 10ms, "one-way");
+  PointFault slow = on_self("message-delay", 10ms, "one-way");
   slow.fault.targets = {point.server, "self"};
   slow.fault.amount = (profile.type.lease * 12 / 5).count();
   if (point.visits_per_hold < 2) return {slow};
@@ -302,7 +302,7 @@ PointFaults lost_disks(const Point& point, const Profile& profile, const Scenari
 
 PointFaults lossy_links(const Point& point, const Profile& profile, const Scenario& scenario) {
   if (!calls_a_server(point, scenario) || !point.changes) return {};
-  PointFault loss = on_self("loss", rounded_up(profile.type.lease));
+  PointFault loss = on_self("packet-loss", rounded_up(profile.type.lease));
   loss.fault.amount = 200'000;
   return {loss};
 }

@@ -21,7 +21,8 @@ Attempt attempt_at(const Point& point, PointFault fault, Condition condition,
   fault.fault.when = {.step = point.name};
   Attempt attempt{.main = std::move(fault), .condition = condition, .rivalry = point.rivalry};
   const Fault& main = attempt.main.fault;
-  const Duration length = main.kind == FaultKindId::delay ? Duration(main.amount) : main.lasts;
+  const Duration length =
+      main.kind == FaultKindId::message_delay ? Duration(main.amount) : main.lasts;
   const bool holds_client_up = fault_type(condition.id).stress == Stress::delay;
   if (point.rivalry.is_about_reported_hold && holds_client_up && length > profile.type.lease)
     attempt.rivalry.lease = profile.type.lease;
@@ -30,7 +31,8 @@ Attempt attempt_at(const Point& point, PointFault fault, Condition condition,
 
 bool takes_too_long(const PointFault& one, const Profile& profile) {
   const Fault& fault = one.fault;
-  const Duration length = fault.kind == FaultKindId::delay ? Duration(fault.amount) : fault.lasts;
+  const Duration length =
+      fault.kind == FaultKindId::message_delay ? Duration(fault.amount) : fault.lasts;
   return profile.type.lease > longest_tested_lease && length > profile.type.lease / 2 &&
          fault.detail != all_idle_detail;
 }
@@ -46,7 +48,7 @@ void prolong(Attempt& attempt, Pacing& pacing) {
     main.holds_client += time + 3s;  // A rival may wait before it connects again.
   } else if (fault_type(attempt.condition.id).precondition != Precondition::rival_meanwhile) {
     pacing.tail = std::max(pacing.tail, 2 * time);
-  } else if (main.fault.kind == FaultKindId::delay) {
+  } else if (main.fault.kind == FaultKindId::message_delay) {
     main.fault.amount = std::max(main.fault.amount, time.count());
   } else {
     main.fault.lasts = std::max(main.fault.lasts, time);

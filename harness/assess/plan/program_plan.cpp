@@ -442,7 +442,7 @@ class ProgramPlan final : public Plan {
     }
     for (const std::string& store :
          std::span(profile_.stores).first(std::min<std::size_t>(profile_.stores.size(), 2))) {
-      add(conditions::message_delay, aim::fault_of("delay", {store}), tolerated / 40);
+      add(conditions::message_delay, aim::fault_of("message-delay", {store}), tolerated / 40);
     }
     return trials;
   }

@@ -90,7 +90,7 @@ std::vector<Trial> trials_of_late_rival(const Outcome& observed, const Profile& 
                                   .is_optional = true});
     trial.scenario.faults = {restart_at(others[0], hold.to - pause / 2),
                              restart_at(others[1], hold.to + pause / 8),
-                             {"gc-pause", {"self"}, when, pause}};
+                             {"pause", {"self"}, when, pause}};
     trial.scenario.duration =
         std::chrono::ceil<std::chrono::seconds>(hold.to.time_since_epoch() + 2 * pause);
   }

@@ -160,7 +160,7 @@ class Classifier {
     if (type_.hides_grants || !record_.events || violation.property == program_error_property)
       return true;
     const bool has_no_lease = type_.lifetime == GrantLifetime::transaction &&
-                              !type_.lease_is_known && fault.kind == FaultKindId::gc_pause &&
+                              !type_.lease_is_known && fault.kind == FaultKindId::pause &&
                               !may_have_hidden_lease(*record_.events);
     return !has_no_lease && !kept_grant_during(fault, record_);
   }

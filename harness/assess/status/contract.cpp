@@ -15,15 +15,15 @@ struct FaultRow {
 
 /// A lock that compares timestamps is a legitimate design, and no program says whether it is one.
 constexpr FaultRow program_faults[] = {
-    {"gc-pause", conditions::long_pause, conditions::server_pause},
+    {"pause", conditions::long_pause, conditions::server_pause},
     {"process-pause", conditions::long_pause, conditions::server_pause},
     {"crash", conditions::client_crash, conditions::server_restart},
     {"power-loss", conditions::client_crash, conditions::server_restart},
     {"sigterm", conditions::sigterm, conditions::server_restart},
     {"partition", conditions::partition, conditions::server_partition},
-    {"delay", conditions::message_delay.with(Stress::delay),
+    {"message-delay", conditions::message_delay.with(Stress::delay),
      conditions::message_delay.with(Stress::delay)},
-    {"loss", conditions::lost_packets, conditions::lost_packets},
+    {"packet-loss", conditions::lost_packets, conditions::lost_packets},
     {"slow-disk", conditions::slow_commits, conditions::slow_commits},
     {"duplicate", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
     {"reorder", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
@@ -48,7 +48,7 @@ Allowance allowance_of(const Condition& condition, GrantLifetime lifetime) {
 
 Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {
   const Fault& planned = outcome.scenario.faults.at(fault.fault);
-  if (fault.kind == FaultKindId::delay || fault.kind == FaultKindId::slow_disk)
+  if (fault.kind == FaultKindId::message_delay || fault.kind == FaultKindId::slow_disk)
     return Duration(planned.amount);
   if (fault.kind == FaultKindId::release_race) return {};  // It only makes the work longer.
   return std::min(planned.lasts, std::min(fault.to, outcome.record.ended_at) - fault.from);
@@ -69,7 +69,7 @@ Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const Loc
     return row->at_server.assumed_away(row->at_server.breaks_assumption || !keeps_grants);
   }
   if (std::ranges::count(record.processes, target) > 0) return row->at_client;
-  if (fault.kind == FaultKindId::delay && delay_of(outcome, fault) > type.lease)
+  if (fault.kind == FaultKindId::message_delay && delay_of(outcome, fault) > type.lease)
     return conditions::long_work;
   if (row->at_server.stress != Stress::restart) return row->at_server;
   if (type.has_simulated_service) return conditions::lost_state.assumed_away();
@@ -85,7 +85,8 @@ std::vector<Condition> conditions_in(const Outcome& outcome, const LockType& typ
     };
     if (fault.kind == FaultKindId::partition && std::ranges::any_of(fault.targets, is_client))
       condition = conditions::partition;
-    if (fault.kind == FaultKindId::delay && std::ranges::count(fault.targets, "resource") > 0)
+    if (fault.kind == FaultKindId::message_delay &&
+        std::ranges::count(fault.targets, "resource") > 0)
       condition = conditions::delayed_write;
     if (outcome.record.faults.size() > 1 && condition.stress == Stress::none)
       condition.stress = Stress::delay;

@@ -121,7 +121,7 @@ bool lease_ran_out(const Record& record, const Verdict& violation, const LockTyp
 }
 
 bool kept_grant_during(const FaultSpan& fault, const Record& record) {
-  if (fault.kind != FaultKindId::gc_pause || !record.events) return false;
+  if (fault.kind != FaultKindId::pause || !record.events) return false;
   const auto was_lost = [](const ObservedGrant& grant) {
     return grant.origin != HoldOrigin::guessed_key && grant.hold.release &&
            grant.hold.loss != GrantLoss::none;

@@ -96,7 +96,7 @@ class HolderConduct {
   }
 
   bool slows_only_work(const FaultSpan& fault) const {
-    return fault.kind == FaultKindId::delay && grant_ != nullptr &&
+    return fault.kind == FaultKindId::message_delay && grant_ != nullptr &&
            fault.targets.front() != log_.events[grant_->hold.acquire].server;
   }
 

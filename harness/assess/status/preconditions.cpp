@@ -66,7 +66,7 @@ class PreconditionCheck {
       const auto visit = std::ranges::find(log_.visits, fault.from, &PointVisit::at);
       if (visit != log_.visits.end()) return visit->client;
     }
-    return fault.kind == FaultKindId::delay ? fault.targets.back() : fault.targets.front();
+    return fault.kind == FaultKindId::message_delay ? fault.targets.back() : fault.targets.front();
   }
 
   const std::string& holder_of(const Belief& hold) const {

@@ -55,14 +55,14 @@ Trigger soon(const Scenario& scenario, const Trigger& when, Random& random) {
 
 void pause_one_client(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   const Duration lease = lease_in(scenario);
-  add_aimed(scenario,
-            fault_of("gc-pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2)), when);
+  add_aimed(scenario, fault_of("pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2)),
+            when);
 }
 
 void pause_servers(Scenario& scenario, const Backend& backend, const Trigger& when,
                    Random& random) {
   const Duration lease = lease_in(scenario);
-  const Fault fault = fault_of("gc-pause", {}, random.between(lease / 4, lease * 3 / 2));
+  const Fault fault = fault_of("pause", {}, random.between(lease / 4, lease * 3 / 2));
   strike_servers(scenario, backend, when, random, fault);
 }
 
@@ -204,7 +204,7 @@ void delay_servers(Scenario& scenario, const Backend& backend, const Trigger& wh
   const bool replies = random.below(3) > 0;
   const std::int64_t late = random.between(lease * 11 / 5, lease * 4).count();
   for (const std::string& server : aim::most_servers(scenario, backend, random)) {
-    Fault fault = fault_of("delay", {server, "self"}, lease / 20);
+    Fault fault = fault_of("message-delay", {server, "self"}, lease / 20);
     if (!replies) std::swap(fault.targets[0], fault.targets[1]);
     fault.detail = "one-way";
     fault.amount = late;
@@ -220,7 +220,7 @@ void slow_replies(Scenario& scenario, const Backend& backend, const Trigger& whe
   const Duration lasts = random.between(lease / 8, lease);
   const std::int64_t late = random.between(lease, lease * 2).count();
   for (const std::string& server : aim::most_servers(scenario, backend, random)) {
-    Fault fault = fault_of("delay", {server, "self"}, lasts);
+    Fault fault = fault_of("message-delay", {server, "self"}, lasts);
     fault.detail = "one-way";
     fault.amount = late;
     add_aimed(scenario, std::move(fault), then);
@@ -231,7 +231,7 @@ void delay_effect(Scenario& scenario, const Backend& backend, const Trigger& whe
   const Duration lease = lease_in(scenario);
   const std::vector<std::string> resources = node_names(scenario).resources;
   if (resources.empty()) return delay_servers(scenario, backend, when, random);
-  Fault fault = fault_of("delay", {"self", resources.front()}, lease / 20);
+  Fault fault = fault_of("message-delay", {"self", resources.front()}, lease / 20);
   fault.detail = "one-way";
   fault.amount = random.between(lease * 12 / 5, lease * 5).count();
   add_aimed(scenario, std::move(fault), when);
@@ -251,13 +251,13 @@ void on_all_paths(Scenario& scenario, const Trigger& when, const Fault& fault) {
 
 void slow_paths(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   const Duration lease = lease_in(scenario);
-  Fault fault = fault_of("delay", {});
+  Fault fault = fault_of("message-delay", {});
   fault.amount = random.scale_between(lease / 100, lease / 5).count();
   on_all_paths(scenario, when, fault);
 }
 
 void lossy_paths(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
-  Fault fault = fault_of("loss", {});
+  Fault fault = fault_of("packet-loss", {});
   fault.amount = random.between(50'000, 400'000);
   on_all_paths(scenario, when, fault);
 }
@@ -267,7 +267,7 @@ void lose_next(Scenario& scenario, const Backend& backend, const Trigger& when, 
   const Duration lease = lease_in(scenario);
   const Duration lasts = random.scale_between(lease / 4, lease * 5 / 2);
   for (const std::string& server : aim::most_servers(scenario, backend, random)) {
-    Fault fault = fault_of("loss", {"self", server}, lasts);
+    Fault fault = fault_of("packet-loss", {"self", server}, lasts);
     fault.amount = 900'000;
     add_aimed(scenario, std::move(fault), when);
   }
@@ -283,8 +283,8 @@ constexpr const char* duplicate_kind = "duplicate";
 constexpr const char* reorder_kind = "reorder";
 
 const Blow all_blows[] = {
-    {"gc-pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_one_client, "pause"},
-    {"gc-pause", "servers", false, {4, 4, 6, 5, 4, 6, 3}, pause_servers, "server-pause"},
+    {"pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_one_client, "pause"},
+    {"pause", "servers", false, {4, 4, 6, 5, 4, 6, 3}, pause_servers, "server-pause"},
     {"crash", "the client", false, {3, 3, 3, 1, 1, 3, 3}, crash_one_client, "client-crash"},
     {"crash",
      "servers",
@@ -308,12 +308,17 @@ const Blow all_blows[] = {
     {"partition", "requests", false, {0, 5, 5, 3, 3, 5, 6}, cut_requests},
     {"partition", "the primary", false, {4, 8, 12, 7, 5, 5, 4}, cut_primary, "server-partition"},
     {"partition", "the network", false, {10, 9, 21, 24, 22, 20, 16}, cut_network},
-    {"delay", "one message", false, {0, 3, 1, 4, 2, 4, 3}, delay_servers},
-    {"delay", "replies for a while", false, {0, 3, 1, 4, 2, 4, 3}, slow_replies, "late-reply"},
-    {"delay", "the effect", false, {6, 7, 5, 75, 8, 7, 9}, delay_effect, "delayed-write"},
-    {"delay", "all paths", true, {1}, slow_paths, "message-delay"},
-    {"loss", "all paths", true, {16}, lossy_paths},
-    {"loss", "the next messages", false, {4, 10, 9, 6, 5, 6, 5}, lose_next},
+    {"message-delay", "one message", false, {0, 3, 1, 4, 2, 4, 3}, delay_servers, "late-reply"},
+    {"message-delay",
+     "replies for a while",
+     false,
+     {0, 3, 1, 4, 2, 4, 3},
+     slow_replies,
+     "late-reply"},
+    {"message-delay", "the effect", false, {6, 7, 5, 75, 8, 7, 9}, delay_effect, "delayed-write"},
+    {"message-delay", "all paths", true, {1}, slow_paths, "message-delay"},
+    {"packet-loss", "all paths", true, {16}, lossy_paths},
+    {"packet-loss", "the next messages", false, {4, 10, 9, 6, 5, 6, 5}, lose_next},
     {"duplicate", "all paths", true, {1}, odd_datagrams<duplicate_kind>},
     {"reorder", "all paths", true, {1}, odd_datagrams<reorder_kind>},
 };

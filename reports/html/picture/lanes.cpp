@@ -49,10 +49,10 @@ const Belief* hold_within(const Moment& moment, const Record& record) {
 /// Returns a name for the kind of fault that is short enough for a lane.
 std::string_view fault_label(std::string_view kind) {
   if (changes_clock(kind)) return "clock";
-  if (kind == FaultKindId::gc_pause) return "pause";
+  if (kind == FaultKindId::pause) return "pause";
   if (kind == FaultKindId::power_loss || kind == FaultKindId::state_loss) return "crash";
   return kind == FaultKindId::partition || kind == FaultKindId::crash ||
-                 kind == FaultKindId::delay || kind == FaultKindId::loss
+                 kind == FaultKindId::message_delay || kind == FaultKindId::packet_loss
              ? kind
              : "fault";
 }

@@ -89,7 +89,7 @@ class SentenceBuilder {
   }
 
   std::string describe_faults(const FaultSpan& fault) const {
-    const bool pause = fault.kind == FaultKindId::gc_pause && moment_.who >= 0;
+    const bool pause = fault.kind == FaultKindId::pause && moment_.who >= 0;
     if (!pause) return list_faults();
     std::string text = name_ + " is paused";
     if (fault.to != never) text += " for " + format_rounded(fault.to - fault.from);

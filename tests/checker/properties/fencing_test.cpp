@@ -50,7 +50,7 @@ TEST(NoLostUpdate, SeesAStaleWriteBetweenAReadAndAWrite) {
   expect_golden("checker/no_lost_update_1", verdict.explanation);
   const Verdict fenced = play.judge("fenced-safety");
   expect_golden("checker/no_lost_update_2", fenced.explanation);
-  EXPECT_FALSE(fenced.claimed) << "RP1 does not promise it";
+  EXPECT_FALSE(fenced.claimed) << "fence-writes does not promise it";
   EXPECT_TRUE(is_witnessed(play.record, fenced));
 }
 
@@ -220,7 +220,8 @@ TEST(FencedSafety, SeesTokensFallOnReadsWhereTheyAreChecked) {
   play.reads(13'000, 0, 1, 1, 1);
   expect_golden("checker/fenced_safety_2", play.judge("fenced-safety").explanation);
   play.scenario.resource = ResourcePolicy::fence_writes;
-  EXPECT_EQ(play.judge("fenced-safety").status, Status::holds) << "RP1 looks at writes alone";
+  EXPECT_EQ(play.judge("fenced-safety").status, Status::holds)
+      << "fence-writes looks at writes alone";
 }
 
 TEST(FencedSafety, SeesALiveHolderFenced) {

@@ -157,7 +157,7 @@ TEST(Money, BlamesTheLockWhenWholeSectionsOverlap) {
   expect_golden("checker/money_4", verdict.explanation);
   EXPECT_TRUE(verdict.claimed) << "nothing was done to the run";
   torn.fault("client-1", 191, 390, "client-1 paused for 199 ms");
-  EXPECT_FALSE(judged(torn).claimed) << "RP0 promises nothing";
+  EXPECT_FALSE(judged(torn).claimed) << "unfenced promises nothing";
   torn.scenario.resource = ResourcePolicy::fence_all;
   torn.claims.ordered_token = true;
   EXPECT_TRUE(judged(torn).claimed);

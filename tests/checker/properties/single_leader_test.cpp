@@ -45,7 +45,7 @@ TEST(SingleLeader, APausedLeaderGetsFiveSecondsAfterItResumes) {
   const auto until = [](int end) {
     return status_of_leaders(LeaderClaim::one_at_a_time,
                              {{"db-1", 0, {}, second(end)}, {"db-2", 0, second(15)}},
-                             {{0, "gc-pause", {"db-1"}, "", second(2), second(20)}});
+                             {{0, "pause", {"db-1"}, "", second(2), second(20)}});
   };
   EXPECT_EQ(until(24), Status::holds);
   EXPECT_EQ(until(26), Status::violated);

@@ -56,7 +56,8 @@ TEST_F(TestCommand, SLOW_RedlockIsARiskThatFencingFixes) {
 }
 
 TEST_F(TestCommand, SLOW_AFencedLockHasNoRiskFromAPause) {
-  const Words args = test_of({"redis-fence-atomic", "--resource", "RP2", "--accept", "risks"});
+  const Words args =
+      test_of({"redis-fence-atomic", "--resource", "fence-all", "--accept", "risks"});
   const nlohmann::json result = run_json(args);
   EXPECT_EQ(result.at("status"), "pass");
   EXPECT_THAT(ids_of(result, "risk"), Not(Contains("pause")));
@@ -73,7 +74,7 @@ TEST_F(TestCommand, AcceptingOneRiskLeavesTheOthersOpen) {
 }
 
 TEST_F(TestCommand, SLOW_ThePauseRiskCanBeAcceptedAsGcPause) {
-  const nlohmann::json result = run_json(test_of({"redis-setpx", "--accept", "gc-pause"}));
+  const nlohmann::json result = run_json(test_of({"redis-setpx", "--accept", "pause"}));
   EXPECT_EQ(result.at("findings").back().at("id"), "pause");
   EXPECT_EQ(result.at("findings").back().at("accepted"), true);
 }

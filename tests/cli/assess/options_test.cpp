@@ -23,7 +23,7 @@ TEST_F(TestOptions, SLOW_FaultsLimitWhatIsTriedAndReported) {
   EXPECT_EQ(result.at("status"), "pass") << result.dump(2);
   const std::vector<std::string> tested = result.at("tested");
   EXPECT_THAT(tested, testing::AllOf(Contains("client-crash"), Not(Contains("pause"))));
-  const auto paused = run_json({"test", "redis-setpx", "--quick", "--faults", "gc-pause"});
+  const auto paused = run_json({"test", "redis-setpx", "--quick", "--faults", "pause"});
   EXPECT_THAT(field_of_each(paused.at("findings"), "id"), ElementsAre("pause"));
 }
 
@@ -154,7 +154,7 @@ TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
 
 TEST_F(TestOptions, SLOW_OtherCommandsThatPassWithLostDataNameTheTestInTheirLastLine) {
   const std::string checks = file("lockstep.json", R"({"checks": [{"name": "a", "lock": "redlock",
-      "faults": ["gc-pause"], "runs": 50, "expect": "safe"}]})");
+      "faults": ["pause"], "runs": 50, "expect": "safe"}]})");
   for (const Ran& ran : {lockstep_with({"sweep", "redlock", "-f", "pause", "-n", "50"}),
                          lockstep_with({"ci", checks})}) {
     EXPECT_EQ(ran.code, ExitCode::met);

@@ -17,9 +17,9 @@ Words operator+(Words words, const Words& more) {
   return words;
 }
 
-const Words redlock_sweep = {"sweep", "redlock", "--faults", "gc-pause", "--runs", "10"};
-const Words fenced_sweep = {"sweep",    "redis-fence-atomic", "--resource", "fence-all",
-                            "--faults", "gc-pause",           "--runs",     "10"};
+const Words redlock_sweep = {"sweep", "redlock", "--faults", "pause", "--runs", "10"};
+const Words fenced_sweep = {
+    "sweep", "redis-fence-atomic", "--resource", "fence-all", "--faults", "pause", "--runs", "10"};
 const Words require_no_loss = {"--require", "no-lost-update"};
 
 class AnswerFirst : public ScratchFolder {
@@ -81,7 +81,7 @@ TEST_F(AnswerFirst, APassingSweep) {
 
 TEST_F(AnswerFirst, SLOW_AFailingSweep) {
   const Ran ran = lockstep_with(
-      {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "200", "-o", path("out")});
+      {"sweep", "redis-setpx", "--faults", "pause", "--runs", "200", "-o", path("out")});
   expect_one_screen(ran);
   EXPECT_THAT(ran.err, Not(HasSubstr("seed")));  // a slow sweep may print its progress
   expect_cli_golden("answer/failing_sweep", without_time(ran));
@@ -212,7 +212,7 @@ TEST_F(AnswerFirst, OddsSaysThatItMeasuresAViolation) {
 }
 
 TEST_F(AnswerFirst, SLOW_TheSweepPageStartsWithTheCauseOfALostUpdate) {
-  lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause,crash,partition", "--runs", "100",
+  lockstep_with({"sweep", "redis-setpx", "--faults", "pause,crash,partition", "--runs", "100",
                  "--no-shrink", "-o", path("sweep")});
   const std::string page = content(path("sweep/index.html"));
   EXPECT_THAT(substrings_between(page, "<h2>", "</h2>"),

@@ -19,7 +19,7 @@ class DamagedData : public ScratchFolder {
   std::string damaging_scenario() const {
     return file("late.toml", R"(lock = "redis-setpx-lease"
 [[faults]]
-kind = "gc-pause"
+kind = "pause"
 targets = ["self"]
 step = "checked"
 lasts = "15s"

@@ -20,14 +20,14 @@ clients = 2
 duration = "60s"
 
 [[faults]]
-kind = "gc-pause"
+kind = "pause"
 targets = ["self"]
 lasts = "18.5s"
 step = "wrote"
 client = "client-1"
 
 [[faults]]
-kind = "gc-pause"
+kind = "pause"
 targets = ["self"]
 lasts = "13s"
 step = "checked"

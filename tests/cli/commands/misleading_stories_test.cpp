@@ -152,7 +152,7 @@ TEST_F(MisleadingRun, BlamesALateReadOnTheNetworkAndNotOnTheRelease) {
 }
 
 TEST_F(MisleadingRun, ReportsTheActualLengthOfAnInterruptedPause) {
-  run_as({"redis-setpx", "--faults", "gc-pause", "--seed", "27"});
+  run_as({"redis-setpx", "--faults", "pause", "--seed", "27"});
   std::size_t cut_short = 0;
   for (const FaultSpan& pause : outcome.record.faults) {
     const Duration lasted = std::min(pause.to, outcome.record.ended_at) - pause.from;

@@ -47,9 +47,9 @@ TEST(NamedFaults, EachStrategyHitsOnlyTheNodesThatTheNameSays) {
   const std::vector<std::pair<std::string, FaultShapes>> expected = {
       {"client-crash", {"crash client"}},
       {"server-restart", {"crash server", "power-loss server"}},
-      {"pause", {"gc-pause client"}},
-      {"late-release", {"gc-pause client"}},
-      {"server-pause", {"gc-pause server"}},
+      {"pause", {"pause client"}},
+      {"late-release", {"pause client"}},
+      {"server-pause", {"pause server"}},
       {"client-clock-jump", {"clock-jump client"}},
       {"server-clock-jump", {"clock-jump server"}},
       {"server-partition", {"partition server", "partition server server"}},
@@ -57,7 +57,7 @@ TEST(NamedFaults, EachStrategyHitsOnlyTheNodesThatTheNameSays) {
       {"late-reply", {"delay server client"}},
       {"message-delay", {"delay client server", "delay server client"}},
       {"crash", {"crash client", "crash server"}},
-      {"gc-pause", {"gc-pause client", "gc-pause server"}}};
+      {"pause", {"pause client", "pause server"}}};
   for (const auto& [fault, shapes] : expected) EXPECT_EQ(shapes_in_sweeps(fault), shapes) << fault;
   const FaultShapes failover = shapes_in_sweeps("failover");
   EXPECT_TRUE(failover.contains("partition server server"));
@@ -70,7 +70,7 @@ TEST(NamedFaults, AnExhaustiveSearchHitsOnlyTheNodesThatTheNameSays) {
   const Outcome calm = watched_run(scenario, {.trace = true});
   for (const auto& [fault, shape] : {std::pair("client-crash", "crash client"),
                                      {"server-restart", "crash server"},
-                                     {"pause", "gc-pause client"},
+                                     {"pause", "pause client"},
                                      {"server-clock-jump", "clock-jump server"},
                                      {"delayed-write", "delay client resource"},
                                      {"late-reply", "delay server client"}}) {

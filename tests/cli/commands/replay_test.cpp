@@ -12,7 +12,7 @@ class Replay : public ScratchFolder {
   /// A run that was saved, with faults in it.
   std::string saved() {
     const Ran ran = lockstep_with(
-        {"run", "redis-setpx", "--faults", "gc-pause", "--duration", "20s", "-o", path("run")});
+        {"run", "redis-setpx", "--faults", "pause", "--duration", "20s", "-o", path("run")});
     EXPECT_EQ(ran.err, "");
     return path("run");
   }
@@ -33,8 +33,7 @@ TEST_F(Replay, ASavedRunIsTheSameAgain) {
 }
 
 TEST_F(Replay, ARunThatWasCutShortIsReplayedAndExplainedAsFarAsItWent) {
-  lockstep_with(
-      {"run", "zk-seq", "--faults", "gc-pause", "--max-events", "600", "-o", path("cut")});
+  lockstep_with({"run", "zk-seq", "--faults", "pause", "--max-events", "600", "-o", path("cut")});
   const Ran again = lockstep_with({"replay", path("cut")});
   EXPECT_EQ(again.code, ExitCode::met) << again.out;
   const nlohmann::json cut = run_json({"explain", path("cut")});

@@ -35,7 +35,7 @@ TEST_F(Run, ACalmRunMeetsItsExpectation) {
 }
 
 TEST_F(Run, TheSameCommandGivesTheSameWords) {
-  EXPECT_EQ(run({"--faults", "gc-pause"}).out, run({"--faults", "gc-pause"}).out);
+  EXPECT_EQ(run({"--faults", "pause"}).out, run({"--faults", "pause"}).out);
 }
 
 TEST_F(Run, AFolderHoldsTheWholeRun) {
@@ -52,7 +52,7 @@ TEST_F(Run, AFolderHoldsTheWholeRun) {
 }
 
 TEST_F(Run, ASavedScenarioRunsTheSame) {
-  ASSERT_EQ(run({"--faults", "gc-pause,clock-jump", "-o", path("a")}).err, "");
+  ASSERT_EQ(run({"--faults", "pause,clock-jump", "-o", path("a")}).err, "");
   lockstep_with({"run", path("a/scenario.toml"), "-o", path("b")});
   EXPECT_EQ(content(path("a/scenario.toml")), content(path("b/scenario.toml")));
   EXPECT_EQ(content(path("a/history.pb")), content(path("b/history.pb")));
@@ -177,7 +177,7 @@ TEST_F(ScenarioFiles, ANegativeLeaseIsPlaced) {
 }
 
 TEST_F(ScenarioFiles, AnUnknownNodeIsPlaced) {
-  EXPECT_THAT(error_of("lock = \"redis-setpx\"\n[[faults]]\nkind = \"gc-pause\"\n"
+  EXPECT_THAT(error_of("lock = \"redis-setpx\"\n[[faults]]\nkind = \"pause\"\n"
                        "targets = [\"client-77\"]\nat = \"1s\"\n"),
               HasSubstr(at(":4:11\n")));
 }

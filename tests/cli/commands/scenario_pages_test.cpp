@@ -114,7 +114,7 @@ clients = 3
 seed = 42
 duration = "30s"
 [[faults]]
-kind = "gc-pause"
+kind = "pause"
 targets = ["self"]
 step = "checked"
 occurrence = 3

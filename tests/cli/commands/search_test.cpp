@@ -14,7 +14,7 @@ TEST_F(SearchVerbs, SLOW_StrategiesAreListedAndCanBeChosen) {
   for (const char* name : {"swarm", "random", "targeted", "guided"}) {
     EXPECT_THAT(listed.out, HasSubstr(name));
     const Ran ran = lockstep_with({"sweep", "redis-setpx", "--strategy", name, "--duration", "20s",
-                                   "--runs", "40", "--faults", "gc-pause", "--expect", "violation",
+                                   "--runs", "40", "--faults", "pause", "--expect", "violation",
                                    "--json", "-o", path(name)});
     EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
     EXPECT_THAT(ran.out, HasSubstr("\"strategy\": \"" + std::string(name) + "\""));
@@ -30,10 +30,11 @@ TEST_F(SearchVerbs, AnUnknownStrategyIsToldWithTheNearestOne) {
 
 TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
   EXPECT_THAT(lockstep_with({"list", "strategies"}).out, HasSubstr("exhaustive"));
-  const std::vector<std::string> tail = {"--resource", "RP2", "--set", "operations=1", "--json"};
+  const std::vector<std::string> tail = {"--resource", "fence-all", "--set", "operations=1",
+                                         "--json"};
   std::vector<std::string> sweep = {"sweep",      "redis-fence-atomic", "--strategy",
-                                    "exhaustive", "--faults",           "gc-pause,delay"};
-  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--kinds", "gc-pause,late"};
+                                    "exhaustive", "--faults",           "pause,late-reply"};
+  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--kinds", "pause,late"};
   sweep.insert(sweep.end(), tail.begin(), tail.end());
   exhaust.insert(exhaust.end(), tail.begin(), tail.end());
   const auto without_clock = [](const std::string& json) {
@@ -50,8 +51,8 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
 }
 
 TEST_F(SearchVerbs, ExhaustSaysItsBound) {
-  const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "RP2", "--kinds",
-                                 "gc-pause,late", "--set", "operations=1"});
+  const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "fence-all",
+                                 "--kinds", "pause,late", "--set", "operations=1"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   expect_cli_golden("exhaust/bound", ran.out.substr(0, ran.out.rfind("\n\n")));
 }
@@ -127,7 +128,7 @@ TEST_F(SearchVerbs, TheScoreboardIsATableAndJson) {
       lockstep_with({"scoreboard", "--locks", "redis-setpx,write-after-pause", "--strategy",
                      "swarm,targeted", "--repetitions", "2", "-q", "-o", path("score")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("| write-after-pause | gc-pause |"));
+  EXPECT_THAT(ran.out, HasSubstr("| write-after-pause | pause |"));
   EXPECT_THAT(content(path("score/scoreboard.json")), HasSubstr("\"always_found\": 2"));
   EXPECT_EQ(content(path("score/scoreboard.md")), ran.out);
   EXPECT_THAT(ran.out, HasSubstr("--locks redis-setpx,write-after-pause --strategy "));

@@ -45,7 +45,7 @@ TEST_F(ShrinkVerb, WhatViolatesNothingCannotBeShrunk) {
 TEST_F(ShrinkVerb, ASweepHandsBackTheSmallest) {
   const Ran ran =
       lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "10", "--faults",
-                     "gc-pause", "--expect", "violation", "-o", path("found")});
+                     "pause", "--expect", "violation", "-o", path("found")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(content(path("found/shrink.json")), HasSubstr("\"minimal\": true"));
   EXPECT_THAT(content(path("found/scenario.toml")), HasSubstr("clients = 2"));
@@ -53,8 +53,9 @@ TEST_F(ShrinkVerb, ASweepHandsBackTheSmallest) {
 }
 
 TEST(CompareVerb, ShowsWhatFencingDoesForTheSameSeeds) {
-  const Ran ran = lockstep_with({"compare", "redis-fence-atomic", "redis-fence-atomic:resource=RP2",
-                                 "--faults", "gc-pause", "-d", "60s", "-n", "40"});
+  const Ran ran =
+      lockstep_with({"compare", "redis-fence-atomic", "redis-fence-atomic:resource=fence-all",
+                     "--faults", "pause", "-d", "60s", "-n", "40"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("no-lost-update"));
   EXPECT_THAT(ran.out, HasSubstr("A minus B (95% confidence)"));
@@ -63,15 +64,16 @@ TEST(CompareVerb, ShowsWhatFencingDoesForTheSameSeeds) {
 }
 
 TEST(CompareVerb, SLOW_GivesNoPValueForWhatOneSideIsNotJudgedBy) {
-  const Ran ran = lockstep_with({"compare", "redlock:lease=3s", "redlock:lease=30s,resource=RP2",
-                                 "--faults", "gc-pause", "-n", "40"});
+  const Ran ran =
+      lockstep_with({"compare", "redlock:lease=3s", "redlock:lease=30s,resource=fence-all",
+                     "--faults", "pause", "-n", "40"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("fenced-safety          checked for B only: violated in"));
 }
 
 TEST(CompareVerb, KeepsToTheLimitsOfARun) {
   const Ran ran = lockstep_with({"compare", "redis-setpx", "redis-setpx:lease=20s", "--faults",
-                                 "gc-pause", "-n", "5", "--max-events", "10"});
+                                 "pause", "-n", "5", "--max-events", "10"});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
   expect_cli_golden("compare/gave_up", ran.out);
 }
@@ -104,9 +106,10 @@ TEST_F(OddsVerb, NamesTheEventAfterWhichAViolationWasLikely) {
 class EnvelopeVerb : public ScratchFolder {};
 
 TEST_F(EnvelopeVerb, SLOW_KeepsAScenarioOnEachSideOfTheLine) {
-  const Ran ran = lockstep_with(
-      {"envelope", "redis-setpx", "-d", "20s", "--set", "lease=2s", "--set", "work_max=10ms", "--x",
-       "drift=0..10%", "--y", "pause=0..8s", "--columns", "3", "--seeds", "4", "-o", path("line")});
+  const Ran ran =
+      lockstep_with({"envelope", "redis-setpx", "-d", "20s", "--set", "lease=2s", "--set",
+                     "work_max=10ms", "--x", "clock-drift=0..10%", "--y", "pause=0..8s",
+                     "--columns", "3", "--seeds", "4", "-o", path("line")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
   EXPECT_THAT(names("line"),
               testing::UnorderedElementsAre(manifest_name, "envelope.html", "envelope.json",
@@ -114,7 +117,8 @@ TEST_F(EnvelopeVerb, SLOW_KeepsAScenarioOnEachSideOfTheLine) {
   EXPECT_EQ(lockstep_with({"run", path("line/safe.toml")}).code, ExitCode::met);
   EXPECT_EQ(lockstep_with({"run", path("line/unsafe.toml")}).code, ExitCode::violation);
   EXPECT_EQ(
-      lockstep_with({"envelope", "redis-setpx", "--x", "paus=0..1s", "--y", "drift=0..1%"}).code,
+      lockstep_with({"envelope", "redis-setpx", "--x", "paus=0..1s", "--y", "clock-drift=0..1%"})
+          .code,
       ExitCode::usage);
 }
 
@@ -147,8 +151,9 @@ TEST_F(EnvelopeVerb, OffersNoFaultsBesideThoseOfItsAxes) {
 }
 
 TEST_F(EnvelopeVerb, OneColumnIsAtOneValue) {
-  const Ran ran = lockstep_with({"envelope", "redis-setpx", "-d", "10s", "--x", "drift=0..10%",
-                                 "--y", "pause=0..8s", "--columns", "1", "--seeds", "1"});
+  const Ran ran =
+      lockstep_with({"envelope", "redis-setpx", "-d", "10s", "--x", "clock-drift=0..10%", "--y",
+                     "pause=0..8s", "--columns", "1", "--seeds", "1"});
   EXPECT_THAT(ran.out, HasSubstr("clock-drift at 0%\n"));
 }
 

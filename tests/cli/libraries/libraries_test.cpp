@@ -113,7 +113,7 @@ TEST_F(Libraries, OldCodesAndFaultNamesSelectTheSameColumns) {
        "# Source: https://example.org\n# Claims: lease\n");
   const auto cells = cells_of("absent", "pause,cut", path(""));
   EXPECT_THAT(cells, testing::ElementsAre(testing::Key("cut"), testing::Key("pause")));
-  EXPECT_EQ(cells_of("absent", "gc-pause,partition", path("")), cells);
+  EXPECT_EQ(cells_of("absent", "pause,partition", path("")), cells);
   EXPECT_EQ(cells_of("absent", "client-pause,client-partition", path("")), cells);
   EXPECT_EQ(cells_of("absent", "server-clock-forward,server-state-loss,loss-and-delay", path("")),
             cells_of("absent", "server-clock-jump,state-loss,packet-loss", path("")));

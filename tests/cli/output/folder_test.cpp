@@ -166,7 +166,7 @@ TEST_F(NewProject, TakesNoNameThatIsTaken) {
   };
   EXPECT_THAT(refused("lock", "redis-setpx"),
               HasSubstr("a lock named \"redis-setpx\" already exists"));
-  EXPECT_THAT(refused("fault", "gc-pause"), HasSubstr("such as my-gc-pause"));
+  EXPECT_THAT(refused("fault", "pause"), HasSubstr("such as my-pause"));
   EXPECT_THAT(refused("workload", "counter"), HasSubstr("already"));
   EXPECT_THAT(refused("model", "owner-mutex"), HasSubstr("already"));
   EXPECT_THAT(refused("lock", "test"), HasSubstr("CMake reserves the target name \"test\""));

@@ -167,7 +167,7 @@ TEST_F(Pages, AMatrixCellHasTheSeverityOfItsPage) {
 
 TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheWordsItShows) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
-                                 "G,RP2", "--runs", "4", "-o", path("matrix")});
+                                 "G,fence-all", "--runs", "4", "-o", path("matrix")});
   expect_cli_golden("matrix/lead", lead_in(content(path("matrix/index.html"))));
   expect_cli_golden("matrix/legend", ran.out.substr(0, ran.out.rfind("\n\n")));
 }

@@ -39,8 +39,8 @@ TEST_F(Sweep, CalmSeedsMeetTheirExpectation) {
 }
 
 TEST_F(Sweep, TheNumberOfWorkersDoesNotShow) {
-  const Ran one = sweep({"--json", "--faults", "gc-pause", "--workers", "1"});
-  const Ran two = sweep({"--json", "--faults", "gc-pause", "--workers", "2"});
+  const Ran one = sweep({"--json", "--faults", "pause", "--workers", "1"});
+  const Ran two = sweep({"--json", "--faults", "pause", "--workers", "2"});
   EXPECT_THAT(one.out, HasSubstr("\"runs\": 20"));
   EXPECT_EQ(without_wall(one.out), without_wall(two.out));
 }
@@ -62,7 +62,7 @@ TEST_F(Sweep, AShardRunsItsSeedsOnly) {
 TEST_F(Sweep, TheFirstViolationIsKept) {
   const Ran ran =
       lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "30", "--faults",
-                     "gc-pause", "--expect", "violation", "-o", path("found")});
+                     "pause", "--expect", "violation", "-o", path("found")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(names("found"),
               testing::IsSupersetOf({"scenario.toml", "sweep.json", "failure.1.html"}));
@@ -85,7 +85,7 @@ TEST_F(Sweep, SLOW_ItsPageHasCommandsThatMakeThePagesThatItNames) {
   const std::string folder = path("found");
   const auto sweep = [&] {
     return lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "30", "--faults",
-                          "gc-pause", "--expect", "violation", "-o", folder});
+                          "pause", "--expect", "violation", "-o", folder});
   };
   ASSERT_EQ(sweep().code, ExitCode::met);
   const std::string page = content(folder + "/index.html");
@@ -114,11 +114,11 @@ TEST_F(Sweep, ALockThatCanGuardItsDataIsToldSoWhereUpdatesAreLost) {
                           "-v", "-o", path(resource)})
         .out;
   };
-  EXPECT_THAT(said("RP0"), HasSubstr("(add --resource same-store)"));
-  lockstep_with({"run", path("RP0/scenario.toml"), "-o", path("one")});
+  EXPECT_THAT(said("unfenced"), HasSubstr("(add --resource same-store)"));
+  lockstep_with({"run", path("unfenced/scenario.toml"), "-o", path("one")});
   EXPECT_THAT(content(path("one/timeline.html")),
               HasSubstr("in the same transaction as each write. With this change"));
-  EXPECT_THAT(said("RP4"), testing::ContainsRegex("PASS +no-lost-update"));
+  EXPECT_THAT(said("same-store"), testing::ContainsRegex("PASS +no-lost-update"));
 }
 
 TEST_F(Sweep, CtrlCKeepsAndPrintsWhatWasFound) {
@@ -143,7 +143,7 @@ TEST_F(Sweep, ThatIsToldOfNoFaultsTriesAllThatARightLockBears) {
   EXPECT_EQ(run_json({"sweep", "redis-setpx", "-n", "1"}).at("faults"),
             nlohmann::json::array({"usual"}));
   expect_cli_golden("sweep/default_faults", mask_numbers(ran.out));
-  const Ran both = lockstep_with({"sweep", "redis-setpx", "--faults", "none,gc-pause"});
+  const Ran both = lockstep_with({"sweep", "redis-setpx", "--faults", "none,pause"});
   EXPECT_EQ(both.code, ExitCode::usage);
   expect_cli_golden("sweep/none_with_other_faults", both.err);
 }
@@ -151,12 +151,12 @@ TEST_F(Sweep, ThatIsToldOfNoFaultsTriesAllThatARightLockBears) {
 TEST_F(Sweep, WithoutFaultsItSaysThatLittleWasTried) {
   const auto heading = [](const Ran& ran) { return mask_numbers(paragraphs_in(ran.out).at(1)); };
   expect_cli_golden("sweep/heading_without_faults", heading(sweep()));
-  expect_cli_golden("sweep/heading_with_faults", heading(sweep({"--faults", "gc-pause"})));
+  expect_cli_golden("sweep/heading_with_faults", heading(sweep({"--faults", "pause"})));
 }
 
 TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
   const auto brief = [&](const std::string& expect) {
-    return lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause", "--duration", "1ms", "-n",
+    return lockstep_with({"sweep", "redis-setpx", "--faults", "pause", "--duration", "1ms", "-n",
                           "5", "--expect", expect, "--junit", path("junit.xml")});
   };
   const Ran safe = brief("safe");
@@ -261,8 +261,8 @@ TEST(ProgressLine, TellsRunsSpeedViolationsStatesAndWhatIsLeft) {
 }
 
 TEST_F(Sweep, StatesAreCountedForPlainLinesTooAndChangeNothing) {
-  const Ran counted = sweep({"--json", "--faults", "gc-pause"});
-  const Ran quiet = sweep({"--json", "--faults", "gc-pause", "-q"});
+  const Ran counted = sweep({"--json", "--faults", "pause"});
+  const Ran quiet = sweep({"--json", "--faults", "pause", "-q"});
   EXPECT_EQ(without_wall(counted.out), without_wall(quiet.out));
 }
 

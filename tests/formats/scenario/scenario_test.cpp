@@ -55,7 +55,7 @@ TEST(ScenarioToml, WhatIsLeftOutStaysAsAScenarioHasIt) {
 
 TEST(ScenarioToml, PlacesOfValuesAreKept) {
   const auto file = read_scenario(
-      "lock = \"a\"\n[[faults]]\nkind = \"gc-pause\"\nat = \"1s\"\ntargets = [\"client-1\"]\n");
+      "lock = \"a\"\n[[faults]]\nkind = \"pause\"\nat = \"1s\"\ntargets = [\"client-1\"]\n");
   ASSERT_TRUE(file);
   EXPECT_EQ(to_text(file->place_of("lock")), "1:8");
   EXPECT_EQ(to_text(file->place_of("faults[0].kind")), "3:8");
@@ -93,7 +93,7 @@ TEST(ScenarioToml, FaultsAreChecked) {
   messages.expect_error_at(
       "4:6", error_after_lock("[[faults]]\nkind = \"x\"\nat = \"1s\"\nstep = \"granted\""));
   messages.expect_error_at("4:9", error_after_lock("[[faults]]\nkind = \"x\"\nafter = \"1s\""));
-  messages.expect_error_at("2:11", error_after_lock("faults = [\"gc-pause\"]"));
+  messages.expect_error_at("2:11", error_after_lock("faults = [\"pause\"]"));
 }
 
 TEST(ScenarioToml, SettingsAreCheckedAgainstTheParametersOfTheirOwner) {

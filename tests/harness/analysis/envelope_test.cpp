@@ -169,7 +169,7 @@ TEST(Envelope, CallsNothingSafeThatNoFaultMetOrThatWasNotRunToItsEnd) {
   EXPECT_NE(cut.columns[0].stretches[0].why.find("gave up after 10 events"), std::string::npos);
   options.bounds.events = 0;
   base.workload_settings.put("work_max", Duration(500ms));  // It fits the shortest lease.
-  base.faults = {{.kind = "gc-pause", .targets = {"client-1"}, .when = {}, .lasts = 1s}};
+  base.faults = {{.kind = "pause", .targets = {"client-1"}, .when = {}, .lasts = 1s}};
   base.faults[0].when.at = WorldTime(1h);
   const Envelope late = envelope_of(base, x, y, options);
   EXPECT_EQ(late.columns[0].at(y.low), PointState::undecided);

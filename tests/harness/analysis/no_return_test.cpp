@@ -21,7 +21,7 @@ Scenario paused_holder() {
   scenario.workload_settings.put("think_max", Duration(20s));
   scenario.workload_settings.put("work_max", Duration(200ms));
   Fault fault;
-  fault.kind = "gc-pause";
+  fault.kind = "pause";
   fault.targets = {"self"};
   fault.when.step = "granted";
   fault.when.occurrence = 3;  // what precedes the first is drawn as the run begins
@@ -108,7 +108,7 @@ TEST(NoReturn, AGroupOfServersIsToldAsOne) {
   scenario.workload_settings.put("work_min", Duration(30s));
   scenario.workload_settings.put("work_max", Duration(35s));
   Fault fault;
-  fault.kind = "gc-pause";
+  fault.kind = "pause";
   fault.targets = {"self"};
   fault.when.step = "checked";
   fault.lasts = 70s;

@@ -20,7 +20,7 @@ Scenario write_after_pause(Duration lease, Duration pause) {
   scenario.workload_settings.put("operations", std::int64_t{1});
   scenario.workload_settings.put("work_max", Duration(1ms));
   Fault fault;
-  fault.kind = "gc-pause";
+  fault.kind = "pause";
   fault.targets = {"self"};
   fault.when.step = "checked";
   fault.lasts = pause;

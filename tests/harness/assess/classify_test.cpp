@@ -151,8 +151,8 @@ TEST(Classifier, DamageIsABugExactlyIfTheTypeOfLockToleratesTheFault) {
   for (const Row& row : std::vector<Row>{
            {fault("crash", "app-1", 1s), GrantLifetime::lease, bug},
            {fault("sigterm", "app-1", 1s), GrantLifetime::connection, bug},
-           {fault("gc-pause", "app-1", 2s), GrantLifetime::lease, bug},
-           {fault("gc-pause", "app-1", 7s), GrantLifetime::lease, "risk pause"},
+           {fault("pause", "app-1", 2s), GrantLifetime::lease, bug},
+           {fault("pause", "app-1", 7s), GrantLifetime::lease, "risk pause"},
            {fault("partition", "app-1", 7s), GrantLifetime::lease, "risk partition"},
            {fault("connection-reset", "app-1"), GrantLifetime::lease, bug},
            {fault("connection-reset", "app-1"), GrantLifetime::transaction, bug},
@@ -190,7 +190,7 @@ TEST(Classifier, AFailureWithoutAFaultIsABugEvenIfALeaseRanOut) {
 
 TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
   const LockType type = program_with(GrantLifetime::lease);
-  const Fault pause = fault("gc-pause", "app-1", 1s);
+  const Fault pause = fault("pause", "app-1", 1s);
   EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("job", true).result(type),
             "risk pause");
   EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("throttle", false).result(type),
@@ -199,7 +199,7 @@ TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
 
 TEST(Classifier, APauseExcusesTheExpiryButNotAReleaseOfTheNextGrant) {
   FailedRun run("belief-exclusion");
-  run.after(fault("gc-pause", "app-1", 7s)).with_expiry_of("job", true);
+  run.after(fault("pause", "app-1", 7s)).with_expiry_of("job", true);
   EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk pause");
   EXPECT_EQ(run.with_late_release().result(program_with(GrantLifetime::lease)),
             "bug foreign-release");
@@ -211,7 +211,7 @@ TEST(Classifier, AnExitWithAnErrorIsABugUnlessACallWasMadeToFail) {
     return FailedRun("invariants").with_only_an_exit(text);
   };
   EXPECT_EQ(exits_with("KeyError").result(type), "bug program-error");
-  EXPECT_EQ(exits_with("KeyError").after(fault("gc-pause", "app-1", 1s)).result(type),
+  EXPECT_EQ(exits_with("KeyError").after(fault("pause", "app-1", 1s)).result(type),
             "bug program-error");
   EXPECT_EQ(exits_with("KeyError").after(fault("connection-reset", "app-1")).result(type),
             "nothing");
@@ -221,7 +221,7 @@ TEST(Classifier, AnExitWithAnErrorIsABugUnlessACallWasMadeToFail) {
 TEST(Classifier, APauseDoesNotExcuseWorkThatStaysUndoneAfterIt) {
   const auto result_if_last_request_is_at = [](Duration sent) {
     return FailedRun("invariants")
-        .after(fault("gc-pause", "app-1", 7s))
+        .after(fault("pause", "app-1", 7s))
         .with_invariant_on("sum")
         .with_items_missing_despite_success_at(sent)
         .result(program_with(GrantLifetime::lease));
@@ -232,14 +232,14 @@ TEST(Classifier, APauseDoesNotExcuseWorkThatStaysUndoneAfterIt) {
 
 TEST(Classifier, AFaultAfterTheViolationExcusesNothing) {
   EXPECT_EQ(FailedRun("belief-exclusion")
-                .after(fault("gc-pause", "app-1", 7s), 12s)
+                .after(fault("pause", "app-1", 7s), 12s)
                 .result(program_with(GrantLifetime::lease)),
             "bug two-holders");
 }
 
 TEST(Classifier, TwoHoldersAreOnlyANoteIfAnInvariantShowsThatTheDataIsIntact) {
   FailedRun run("belief-exclusion");
-  run.after(fault("gc-pause", "app-1", 7s));
+  run.after(fault("pause", "app-1", 7s));
   EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk pause");
   EXPECT_EQ(run.with_invariant_on("other").result(program_with(GrantLifetime::lease)),
             "risk pause");
@@ -302,7 +302,7 @@ TEST(Classifier, AModelAndAProgramGetOneResult) {
     for (const Pair& pair : std::vector<Pair>{
              {conditions::client_crash, fault("crash", "app-1", 1s)},
              {conditions::sigterm, fault("sigterm", "app-1", 1s)},
-             {conditions::long_pause, fault("gc-pause", "app-1", 7s)},
+             {conditions::long_pause, fault("pause", "app-1", 7s)},
              {conditions::partition, fault("partition", "app-1", 7s)},
              {conditions::server_restart.assumed_away(), fault("crash", "cache-1", 1s)}}) {
       FailedRun run("belief-exclusion");

@@ -50,7 +50,7 @@ TEST(RunEvidence, AWriteInATransactionCountsOnlyWithItsCommit) {
 Findings after_attempt(bool could_fail, bool is_required) {
   const Trial trial{.scenario = FakeApplication::scenario(),
                     .conditions = {conditions::short_pause},
-                    .attempts = {{.main = {{"gc-pause", {"self"}, {.step = "point: any"}}},
+                    .attempts = {{.main = {{"pause", {"self"}, {.step = "point: any"}}},
                                   .condition = conditions::short_pause,
                                   .is_required = is_required}}};
   const TrialRun run{checking("sum", increments_sum).busy_run(), {true}, {0}, {could_fail}};

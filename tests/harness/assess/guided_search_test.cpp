@@ -67,9 +67,8 @@ TEST_F(GuidedRounds, CountAsOverlappingOnlyIfTwoFaultsWereInForceTogether) {
                              .status = Status::violated,
                              .explanation = {},
                              .witness = {}}};
-    run.outcome.record.faults = {
-        {0, "gc-pause", {"client-1"}, "", WorldTime(1s), WorldTime(3s)},
-        {1, "gc-pause", {"client-2"}, "", WorldTime(start), WorldTime(9s)}};
+    run.outcome.record.faults = {{0, "pause", {"client-1"}, "", WorldTime(1s), WorldTime(3s)},
+                                 {1, "pause", {"client-2"}, "", WorldTime(start), WorldTime(9s)}};
     return result_of(run, trial, profile.type).tested.size();
   };
   EXPECT_EQ(tested_with_second_fault_at(2s), 1U);

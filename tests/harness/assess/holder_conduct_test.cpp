@@ -77,20 +77,20 @@ TEST_F(OverlappedHolder, IsNotAtFaultIfItCouldNotTryAgainBeforeTheLeaseEnded) {
 
 TEST_F(OverlappedHolder, HasOneLeaseAfterAPauseToNoticeItsLoss) {
   renews_at(3s);
-  suffers("gc-pause", 4s, 12s);
+  suffers("pause", 4s, 12s);
   EXPECT_FALSE(is_at_fault_if_it_works_until(18s));
   EXPECT_TRUE(is_at_fault_if_it_works_until(19s));
 }
 
 TEST_F(OverlappedHolder, NeedNotNoticeItsLossIfItNeverRenews) {
-  suffers("gc-pause", 4s, 12s);
+  suffers("pause", 4s, 12s);
   EXPECT_FALSE(is_at_fault_if_it_works_until(50s));
 }
 
 TEST_F(OverlappedHolder, IsAtFaultIfRenewalsCoverSlowWorkOnlyInAnotherHold) {
   renews_at(3s);
-  record.faults = {{0, "delay", {"api", "app-1"}, "", WorldTime(4s), WorldTime(4010ms)},
-                   {1, "delay", {"api", "app-1"}, "", WorldTime(31s), WorldTime(31010ms)}};
+  record.faults = {{0, "message-delay", {"api", "app-1"}, "", WorldTime(4s), WorldTime(4010ms)},
+                   {1, "message-delay", {"api", "app-1"}, "", WorldTime(31s), WorldTime(31010ms)}};
   Event& slow_call = log->events[request_at(31s)];
   slow_call.server = "api";
   slow_call.answered = WorldTime(45s);

@@ -33,7 +33,7 @@ std::set<std::string> kinds_injected(NarrowedPlan& plan, FaultId fault, int roun
 
 TEST(ModelPlan, ASelectedFaultIsInjectedAndNoOther) {
   for (const char* lock : {"redis-setnx", "redlock", "raft-lock", "k8s-lease"}) {
-    for (const auto& [fault, kind] : {std::pair(FaultId::pause, "gc-pause"),
+    for (const auto& [fault, kind] : {std::pair(FaultId::pause, "pause"),
                                       {FaultId::server_clock_jump, "clock-jump"},
                                       {FaultId::clock_drift, "clock-drift"}}) {
       NarrowedPlan plan = model_plan_with(lock, {fault});

@@ -37,26 +37,26 @@ bool could_fail(const std::string& kind, const Condition& condition, const OneWr
 }
 
 TEST(Preconditions, APauseNeedsAnotherClientAtTheSameDataMeanwhile) {
-  EXPECT_TRUE(could_fail("gc-pause", conditions::short_pause, {"app-2", "sum", 3s}));
+  EXPECT_TRUE(could_fail("pause", conditions::short_pause, {"app-2", "sum", 3s}));
   for (const OneWrite& write : {OneWrite{"app-1", "sum", 3s}, OneWrite{"app-2", "hits", 3s},
                                 OneWrite{"app-2", "sum", 1s}, OneWrite{"app-2", "sum", 5s}})
-    EXPECT_FALSE(could_fail("gc-pause", conditions::short_pause, write));
+    EXPECT_FALSE(could_fail("pause", conditions::short_pause, write));
 }
 
 TEST(Preconditions, ARivalThatWorkedForItsWholePeriodWasKeptOut) {
-  EXPECT_TRUE(could_fail("gc-pause", conditions::short_pause, {"app-2", "hits", 3s}, 1s));
+  EXPECT_TRUE(could_fail("pause", conditions::short_pause, {"app-2", "hits", 3s}, 1s));
 }
 
 TEST(Preconditions, AFaultForOneLockNeedsARivalAtThatLock) {
   const auto has_rival = [](const std::string& key) {
-    return could_fail("gc-pause", conditions::short_pause, {"app-2", key, 3s}, 1s, {"job"});
+    return could_fail("pause", conditions::short_pause, {"app-2", key, 3s}, 1s, {"job"});
   };
   EXPECT_TRUE(has_rival("sum"));
   EXPECT_FALSE(has_rival("hits"));
 }
 
 TEST(Preconditions, ARivalThatBeginsToWaitForAFileLockDuringAPauseWasKeptOut) {
-  const Fault fault{"gc-pause", {"self"}, {.step = "point: any"}, 2s};
+  const Fault fault{"pause", {"self"}, {.step = "point: any"}, 2s};
   Trial trial{
       .scenario = {},
       .attempts = {

@@ -251,7 +251,7 @@ TEST(ProgramPlan, EndsARunWithAPauseBeforeAWriteThatLaterRequestsWouldReplace) {
   });
   EXPECT_TRUE(std::ranges::any_of(trials, [](const Trial& trial) {
     return trial.attempts.size() == 1 && trial.attempts[0].placement == Attempt::Placement::last &&
-           trial.attempts[0].main.fault.kind == FaultKindId::gc_pause &&
+           trial.attempts[0].main.fault.kind == FaultKindId::pause &&
            trial.attempts[0].main.fault.when.step == tests::point_before("SET copy") &&
            trial.scenario.lock_settings.text(traffic_setting) == traffic::ending;
   }));
@@ -296,7 +296,7 @@ TEST(ProgramPlan, ObservesAgainOnlyIfAThreadHasSpun) {
 }
 
 Trial with_required_pauses(std::size_t count) {
-  const Attempt attempt{.main = {{"gc-pause", {"self"}, {}, 1s}},
+  const Attempt attempt{.main = {{"pause", {"self"}, {}, 1s}},
                         .condition = conditions::short_pause,
                         .rivalry = {.data = {"sum"}, .period = 4s},
                         .is_required = true};

@@ -134,7 +134,7 @@ TEST_F(ReportedLock, HasCompetitionIfAnotherClientWasOnlyRefused) {
 
 TEST_F(ReportedLock, IsTestedByALongPauseOnlyIfARivalCameAfterTheLease) {
   holds(1s, 15s);
-  suffers("gc-pause", 1s, 12s);
+  suffers("pause", 1s, 12s);
   tries("app-2", 9s);
   EXPECT_FALSE(has_tested_pause_beyond(10s));
   tries("app-2", 12s);
@@ -143,7 +143,7 @@ TEST_F(ReportedLock, IsTestedByALongPauseOnlyIfARivalCameAfterTheLease) {
 
 TEST_F(ReportedLock, IsTestedByARestartOnlyIfTheServerHasServedARivalSince) {
   holds(1s, 15s);
-  suffers("gc-pause", 1s, 3s);
+  suffers("pause", 1s, 3s);
   const Fault restart{"crash", {"db-1"}, {.step = "point: any"}, 1s};
   outcome.scenario.faults.push_back(restart);
   record.faults.push_back({1, "crash", {"db-1"}, "", WorldTime(1s), WorldTime(2s)});

@@ -113,7 +113,7 @@ TEST(LoadShrinking, DamageThatTheDelayDoesAloneIsNoRace) {
 
 TEST(LoadShrinking, SuchDamageAfterAPauseIsBlamedOnThePause) {
   FakeApplication app = counter_with(skips_its_write_if_slow);
-  const Outcome outcome = explained(app.run_one(with_fault("gc-pause", "SET hits", 1s)), app);
+  const Outcome outcome = explained(app.run_one(with_fault("pause", "SET hits", 1s)), app);
   EXPECT_EQ(order_in(outcome.scenario).units.size(), 1U);
   EXPECT_EQ(outcome.scenario.faults.size(), 1U);
 }

@@ -52,7 +52,7 @@ TEST(Scoreboard, AimingBeatsChanceOnAWindowOfMilliseconds) {
   fill_defaults(scenario);
   scenario.lock_settings.put("lease", Duration(1s));
   scenario.workload_settings.put("work_max", Duration(2ms));
-  scenario.faults.push_back({.kind = "gc-pause", .targets = {"self"}, .when = {}, .lasts = 3s});
+  scenario.faults.push_back({.kind = "pause", .targets = {"self"}, .when = {}, .lasts = 3s});
   const auto lines = measure_scoreboard({known_bug("stale write", scenario, {"effect-exclusion"})},
                                         quick({"targeted", "random"}), [](const ScoreLine&) {});
   EXPECT_EQ(lines[0].scores[0].found, 3u);

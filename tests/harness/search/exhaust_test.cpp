@@ -39,7 +39,7 @@ std::set<std::pair<WorldTime, std::string>> instants(const Scenario& scenario) {
 
 Scenario paused(Scenario scenario, WorldTime at, const std::string& node) {
   Fault fault;
-  fault.kind = "gc-pause";
+  fault.kind = "pause";
   fault.targets = {node};
   fault.when.at = at;
   fault.lasts = 2s;
@@ -50,7 +50,7 @@ Scenario paused(Scenario scenario, WorldTime at, const std::string& node) {
 TEST(Exhaust, LeavesASemaphoreOnePermitLessThanClients) {
   ExhaustOptions options = small("sem-permit-expirable");
   EXPECT_EQ(options.base.lock_settings.number("permits"), 1);
-  options.kinds = {"gc-pause"};
+  options.kinds = {"pause"};
   EXPECT_TRUE(exhaust(options).violation);
   Scenario kept;
   kept.lock = "sem-permit-expirable";
@@ -64,7 +64,7 @@ TEST(Exhaust, RunsAsManyPlacementsAsThereAre) {
   ExhaustOptions options = small("redis-fence-atomic", ResourcePolicy::fence_all);
   options.base.workload_settings.put("operations", std::int64_t{1});
   options.faults = 2;
-  options.kinds = {"gc-pause"};
+  options.kinds = {"pause"};
   const ExhaustResult result = exhaust(options);
   EXPECT_FALSE(result.violation);
   const auto first = instants(options.base);
@@ -81,7 +81,7 @@ TEST(Exhaust, RunsAsManyPlacementsAsThereAre) {
 
 TEST(Exhaust, NoPauseAtAnyOtherInstantBreaksWhatItFoundToHold) {
   ExhaustOptions options = small("redis-fence-atomic", ResourcePolicy::fence_all);
-  options.kinds = {"gc-pause"};
+  options.kinds = {"pause"};
   options.properties = {"effect-exclusion", "no-lost-update"};
   ASSERT_FALSE(exhaust(options).violation);
   const WorldTime end = run(options.base).record.ended_at;
@@ -100,7 +100,7 @@ TEST(Exhaust, NoPauseAtAnyOtherInstantBreaksWhatItFoundToHold) {
 TEST(Exhaust, EndsAtTheSameViolationWhateverTheNumberOfWorkers) {
   ExhaustOptions options = small("redis-fence-clock", ResourcePolicy::fence_all);
   options.faults = 2;
-  options.kinds = {"gc-pause", "late"};
+  options.kinds = {"pause", "late"};
   options.workers = 1;
   const ExhaustResult one = exhaust(options);
   ASSERT_TRUE(one.violation);
@@ -114,7 +114,7 @@ TEST(Exhaust, EndsAtTheSameViolationWhateverTheNumberOfWorkers) {
 TEST(Exhaust, AViolationHasAsFewFaultsAsThereCanBe) {
   ExhaustOptions options = small("redis-setpx");
   options.faults = 3;
-  options.kinds = {"gc-pause"};
+  options.kinds = {"pause"};
   const ExhaustResult result = exhaust(options);
   ASSERT_TRUE(result.violation);
   EXPECT_EQ(result.violation->faults.size(), 1u);

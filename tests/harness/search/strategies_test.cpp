@@ -20,7 +20,7 @@ DrawOptions plain_lease() {
   fill_defaults(options.base);
   options.base.lock_settings.put("lease", Duration(1s));
   options.base.workload_settings.put("work_max", Duration(200ms));
-  options.faults = {"gc-pause", "crash", "clock-jump", "partition", "delay", "loss"};
+  options.faults = {"pause", "crash", "clock-jump", "partition", "message-delay", "packet-loss"};
   options.fault_every = Duration::zero();
   return options;
 }
@@ -80,13 +80,13 @@ TEST_P(EachStrategy, MakesScenariosThatCanBeRun) {
 
 TEST_P(EachStrategy, UsesNoFaultsButThoseItWasGiven) {
   DrawOptions options = plain_lease();
-  options.faults = {"clock-jump", "loss"};
+  options.faults = {"clock-jump", "packet-loss"};
   const auto seeker = strategy().begin(options);
   std::set<std::string> used;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     for (const Fault& fault : seeker->next(seed).faults) used.insert(fault.kind);
   }
-  EXPECT_EQ(used, (std::set<std::string>{"clock-jump", "loss"}));
+  EXPECT_EQ(used, (std::set<std::string>{"clock-jump", "packet-loss"}));
 }
 
 TEST_P(EachStrategy, WithoutFaultsIsCalm) {
@@ -109,7 +109,7 @@ TEST(Targeted, BeginsWithWhatBreaksMostLocks) {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {  // each the first run of a search of its own
     const Scenario first = targeted.begin(plain_lease())->next(seed);
     aimed += std::ranges::any_of(first.faults, [](const Fault& fault) {
-      const bool pause = fault.kind == "gc-pause" && fault.targets.front() == "self";
+      const bool pause = fault.kind == "pause" && fault.targets.front() == "self";
       return pause && fault.when.step != "acquiring" && fault.lasts > 1s;
     });
   }
@@ -140,7 +140,7 @@ TEST(Arsenal, PromisesSomethingOfEachStrokeAndMostOfAPauseBeforeTheWrite) {
       best = std::string(arsenal.blow(blow).kind) + " " + arsenal.step(step);
     }
   }
-  EXPECT_EQ(best, "gc-pause checked");
+  EXPECT_EQ(best, "pause checked");
 }
 
 RC_GTEST_PROP(WeightedPick, NeverPicksWhatWeighsNothing, ()) {

@@ -179,8 +179,8 @@ TEST_F(Clusters, ASlowDiskDelaysEachSync) {
 }
 
 TEST_F(Clusters, ARunEndsAtTheFirstHoldAfterTheFaults) {
-  const Outcome outcome = run(scenario_with("replicas = 2\ncommand = 'sleep 999'\n",
-                                            {after_ready("gc-pause", "db:all", 0s)}));
+  const Outcome outcome = run(
+      scenario_with("replicas = 2\ncommand = 'sleep 999'\n", {after_ready("pause", "db:all", 0s)}));
   EXPECT_GT(outcome.record.beliefs.back().from, outcome.record.healed_at);
   EXPECT_LT(outcome.record.ended_at, outcome.record.healed_at + 2s);
 }
@@ -247,7 +247,7 @@ TEST_F(Clusters, ASweepDrawsEveryKindOfFaultAmongTheServers) {
   }
   EXPECT_THAT(drawn,
               testing::IsSupersetOf(
-                  {"gc-pause ", "crash ", "power-loss ", "partition ", "partition halves",
+                  {"pause ", "crash ", "power-loss ", "partition ", "partition halves",
                    "partition bridge-among", "partition ring-among", "partition inbound", "delay ",
                    "loss ", "clock-jump ", "clock-drift ", "slow-disk ", "process-pause x"}));
 }

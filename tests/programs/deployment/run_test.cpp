@@ -95,7 +95,7 @@ def handle(n):
 TEST_F(Deployments, AFaultOfAProgramWithoutLocksIsNotCalledUseless) {
   const std::string app =
       deploy(redis, server_with("def handle(n): call('INCR', 'count')"), counted);
-  EXPECT_THAT(said_by({"run", app, "--faults", "gc-pause", "--fault-every", "1s"}),
+  EXPECT_THAT(said_by({"run", app, "--faults", "pause", "--fault-every", "1s"}),
               testing::AllOf(testing::StartsWith("PASS"), Not(HasSubstr("tested nothing"))));
 }
 

@@ -53,7 +53,7 @@ def work(seconds=1):
 };
 
 TEST_F(ProgramDiagnosis, ShowsThatBothClientsReadAFreeLockAndNamesNoNeedlessFault) {
-  add_fault("gc-pause", "client-1", 700ms, 100ms);
+  add_fault("pause", "client-1", 700ms, 100ms);
   diagnose("no-lost-update", R"(
 if redis("GET", "job") == "$-1":
     time.sleep(0.5)
@@ -68,7 +68,7 @@ if redis("GET", "job") == "$-1":
 }
 
 TEST_F(ProgramDiagnosis, DoesNotBlameARaceAtTheStartForALeaseThatExpired) {
-  add_fault("gc-pause", "client-1", 1500ms, 5s);
+  add_fault("pause", "client-1", 1500ms, 5s);
   diagnose("no-lost-update", R"(
 if redis("GET", "settings") == "$-1":
     time.sleep(0.5)
@@ -95,7 +95,7 @@ for turn in range(3):
 )";
 
 TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseInALaterHold) {
-  add_fault("gc-pause", "client-1", 2s, 5s);
+  add_fault("pause", "client-1", 2s, 5s);
   diagnose("no-lost-update", leader);
   EXPECT_NE(diagnosis.assumption, Assumption::granted_first) << diagnosis.cause;
   EXPECT_THAT(diagnosis.cause, HasSubstr("lease"));
@@ -103,14 +103,14 @@ TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseInALaterHold) {
 
 TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseOnARealServer) {
   scenario.lock_settings.put("service", std::string("redis-server --protected-mode no"));
-  add_fault("gc-pause", "client-1", 2s, 5s);
+  add_fault("pause", "client-1", 2s, 5s);
   diagnose("no-lost-update", leader);
   EXPECT_EQ(diagnosis.mechanism, "expired") << diagnosis.cause;
 }
 
 TEST_F(ProgramDiagnosis, DoesNotTellAClientToHoldALockThatItHeld) {
   scenario.clients = 1;
-  add_fault("gc-pause", "client-1", 500ms, 100ms);
+  add_fault("pause", "client-1", 500ms, 100ms);
   diagnose("no-lost-update", R"(
 def add_one(seconds):
     value = get()
@@ -135,7 +135,7 @@ work()
 }
 
 TEST_F(ProgramDiagnosis, NamesTheRestartAndTheScriptThatRedisForgot) {
-  add_fault("gc-pause", "client-1", 500ms, 100ms);
+  add_fault("pause", "client-1", 500ms, 100ms);
   add_fault("crash", "redis-1", 3s, 100ms);
   diagnose("deadlock-freedom", R"(
 source = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 300);"

@@ -64,7 +64,7 @@ class Examples : public Workers, public testing::WithParamInterface<Example> {
   }
   static Fault pause(Duration lasts, std::uint32_t occurrence) {
     Fault fault;
-    fault.kind = "gc-pause";
+    fault.kind = "pause";
     fault.targets = {"self"};
     fault.when.step = "read";
     fault.when.occurrence = occurrence;

@@ -35,8 +35,8 @@ TEST_F(EndedProgram, StartsAgainAfterEachHoldAndAtItsInterval) {
 }
 
 TEST_F(EndedProgram, StartsWhenALongPauseBeginsAfterTheLeaseAndBeforeTheHolderGoesOn) {
-  scenario.faults = {{"gc-pause", {"self"}, {}, 12s}};
-  record.faults = {{0, "gc-pause", {"app-1"}, "", WorldTime(1s)}};
+  scenario.faults = {{"pause", {"self"}, {}, 12s}};
+  record.faults = {{0, "pause", {"app-1"}, "", WorldTime(1s)}};
   EXPECT_THAT(starts_until(13s), testing::ElementsAre(1020, 11200, 12700));
 }
 

@@ -85,7 +85,7 @@ time.sleep(1)
 TEST_F(SharedFileTrace, APauseAtTheNthCommandFallsAfterTheNthCall) {
   scenario.clients = 1;
   for (std::uint32_t call = 1; call <= 3; ++call) {
-    scenario.faults = {{.kind = "gc-pause",
+    scenario.faults = {{.kind = "pause",
                         .targets = {"self"},
                         .when = {.step = std::string(command_step), .occurrence = call},
                         .lasts = 5s}};

@@ -145,7 +145,7 @@ in_threads(add, 1, 2)
 TEST_F(Workers, AWriteThatIsRetriedAfterATimeoutLosesNothing) {
   scenario.clients = 1;
   Fault pause;
-  pause.kind = "gc-pause";
+  pause.kind = "pause";
   pause.targets = {"resource"};
   pause.when.at = WorldTime(1s);
   pause.lasts = 4s;

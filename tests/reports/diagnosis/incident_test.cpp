@@ -195,7 +195,7 @@ TEST(Reason, IgnoresFaultsOnLinksThatTheLockDoesNotUse) {
   ClockStory story;
   Record& record = story.outcome.record;
   FaultSpan& fault = record.faults.front();
-  fault.kind = "loss";
+  fault.kind = "packet-loss";
   fault.targets = {"client-1", "redis-1"};
   EXPECT_EQ(story.assumption(), Assumption::work_fits_the_lease)
       << "the lock has no renewals or notifications";

@@ -21,11 +21,11 @@ check pause
 odds write-after-pause --futures 2
 test redis-setpx-del --quick --faults pause
 test redis-setpx redis-watchdog --quick --faults pause
-sweep redis-setpx -f gc-pause -n 4 --campaign a.sqlite
+sweep redis-setpx -f pause -n 4 --campaign a.sqlite
 campaign a.sqlite --shrink
 merge b.sqlite a.sqlite
 envelope redis-setpx --x pause=0..20s --y lease=1s..30s --runs 1 --columns 2
-compare redis-setpx redis-watchdog -f gc-pause -n 2
+compare redis-setpx redis-watchdog -f pause -n 2
 versus redis-setpx redis-watchdog
 matrix -l redis-setpx -f 0,G -n 1
 exhaust redis-setpx -f 1 -c 2
@@ -67,7 +67,7 @@ class Schemas(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         top = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        check = {"name": "a", "lock": "redis-setpx", "faults": ["gc-pause"], "runs": 4,
+        check = {"name": "a", "lock": "redis-setpx", "faults": ["pause"], "runs": 4,
                  "expect": "safe"}
         (top / "lockstep.json").write_text(json.dumps({"schema_version": 1, "checks": [check]}))
         cls.outputs = {

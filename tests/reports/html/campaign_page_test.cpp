@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 CampaignPage campaign() {
   CampaignPage page;
-  page.sweep = {.what = "redis-setpx counter, RP0, 3 clients",
+  page.sweep = {.what = "redis-setpx counter, unfenced, 3 clients",
                 .first_seed = 1,
                 .last_seed = 200,
                 .runs = 200,

@@ -78,7 +78,8 @@ TEST(MatrixPage, OnlyDataDamageIsRed) {
 
 TEST(MatrixPage, AssignsEachLockToATier) {
   MatrixPage matrix = small_matrix();
-  matrix.columns.push_back({"RP2", "fence-all", "a resource that checks tokens on reads, too"});
+  matrix.columns.push_back(
+      {"fence-all", "fence-all", "a resource that checks tokens on reads, too"});
   matrix.rows[0].cells.push_back(cell("-", "-"));
   const std::string no_tokens = recommendation(matrix);
   matrix.rows[0].has_tokens = true;
@@ -119,11 +120,11 @@ TEST(MatrixPage, InterpretsTheCodesOfTheTokenAndFifoColumns) {
     matrix.rows[0].cells = {cell(code, code)};
     return matrix_page(matrix);
   };
-  EXPECT_THAT(page_with("RP2", "ok"), HasSubstr(">ok</span>"));
-  EXPECT_THAT(page_with("RP2", "ok, Fo: ok"), HasSubstr(">ok</span>"));
-  EXPECT_THAT(page_with("RP2", "ok, Fo: F"), HasSubstr(">lost update</span>"));
-  EXPECT_THAT(page_with("RP1", "f"), HasSubstr(">lost update</span>"));
-  EXPECT_THAT(page_with("RP1", "d"), HasSubstr(">rejected</span>"));
+  EXPECT_THAT(page_with("fence-all", "ok"), HasSubstr(">ok</span>"));
+  EXPECT_THAT(page_with("fence-all", "ok, Fo: ok"), HasSubstr(">ok</span>"));
+  EXPECT_THAT(page_with("fence-all", "ok, Fo: F"), HasSubstr(">lost update</span>"));
+  EXPECT_THAT(page_with("fence-writes", "f"), HasSubstr(">lost update</span>"));
+  EXPECT_THAT(page_with("fence-writes", "d"), HasSubstr(">rejected</span>"));
   EXPECT_THAT(page_with("FIFO", "yes"), HasSubstr(">in order</span>"));
   EXPECT_THAT(page_with("FIFO", "no"), HasSubstr(">any order</span>"));
 }

@@ -323,19 +323,19 @@ TEST(Picture, OneCommandThatEndsManyGrantsIsOneStep) {
 
 TEST(Picture, DescribesADelayByTheDelayedMessages) {
   Outcome outcome = story_outcome();
-  outcome.scenario.faults[0] = {.kind = "delay",
+  outcome.scenario.faults[0] = {.kind = "message-delay",
                                 .targets = {"client-1", "redis-1"},
                                 .when = {},
                                 .lasts = 100ms,
                                 .amount = 11'000'000'000,
                                 .detail = "one-way"};
   outcome.record.faults[0] = {.fault = 0,
-                              .kind = "delay",
+                              .kind = "message-delay",
                               .targets = {"client-1", "redis-1"},
                               .text = "the link from client-1 to redis-1 delayed messages",
                               .from = ms(10102),
                               .to = ms(10202)};
-  expect_narration("delay", outcome);
+  expect_narration("message-delay", outcome);
 }
 
 /// client-1 crashes, its grant never expires, and client-2 waits until the run ends.

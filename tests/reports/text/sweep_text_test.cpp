@@ -13,7 +13,7 @@ namespace {
 using testing::HasSubstr;
 
 SweepSummary summary() {
-  return {.what = "redis-setpx counter, RP0, 3 clients",
+  return {.what = "redis-setpx counter, unfenced, 3 clients",
           .first_seed = 1,
           .last_seed = 2000,
           .runs = 2000,

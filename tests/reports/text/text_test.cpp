@@ -74,7 +74,7 @@ TEST(Text, AFaultThatNeverStruckIsNamed) {
   Outcome outcome = story_outcome();
   outcome.record.faults.clear();
   EXPECT_THAT(tell(outcome, {}),
-              HasSubstr("the fault gc-pause was never injected: no client reached"));
+              HasSubstr("the fault pause was never injected: no client reached"));
 }
 
 TEST(Text, ARunWithoutAHoldSaysNothingAboutExclusion) {

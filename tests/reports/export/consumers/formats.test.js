@@ -46,7 +46,7 @@ test("Microsoft's validator finds no error in the SARIF of a run and of a sweep"
   if (!existsSync(program)) return t.skip("npm has no sarif-multitool for this machine");
   chmodSync(program, 0o755);
   process.env.DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = "1";
-  lockstep("sweep", "redis-setpx", "-q", "-f", "gc-pause", "-n", "20", "--export", "sarif=sweep.sarif");
+  lockstep("sweep", "redis-setpx", "-q", "-f", "pause", "-n", "20", "--export", "sarif=sweep.sarif");
   for (const name of ["run.sarif", "sweep.sarif"]) {
     const read = read_by(program, "validate", name, "-o", `${name}.log`, "--log", "ForceOverwrite");
     assert.equal(read.status, 0, read.stdout + read.stderr);

@@ -57,11 +57,11 @@ test("a test with a bug, and one with risks", () => {
 });
 
 test("sweeps, what they keep, and campaigns", () => {
-  prints("sweep", "redis-setpx", "-f", "gc-pause", "-n", "40", "-o", "swept");
+  prints("sweep", "redis-setpx", "-f", "pause", "-n", "40", "-o", "swept");
   valid("verbs.schema.json", JSON.parse(written("swept/sweep.json")));
   prints("sweep", "redis-setpx", "-n", "4", "--shard", "1/2");
   const database = `c${process.pid}.db`;
-  prints("sweep", "redis-setpx", "-f", "gc-pause", "-n", "40", "--campaign", database);
+  prints("sweep", "redis-setpx", "-f", "pause", "-n", "40", "--campaign", database);
   prints("campaign", database);
   prints("campaign", database, "--shrink");
   prints("merge", `m${process.pid}.db`, database);
@@ -74,12 +74,12 @@ test("shrink, odds, envelope, compare", () => {
   prints("envelope", "redis-setpx-lease", "--x", "pause=0..20s", "--y", "drift=0..10%",
     "--seeds", "1", "--columns", "3", "-o", "map");
   valid("verbs.schema.json", JSON.parse(written("map/envelope.json")));
-  prints("compare", "redis-setpx", "redis-setpx-lease", "-f", "gc-pause", "-n", "20");
+  prints("compare", "redis-setpx", "redis-setpx-lease", "-f", "pause", "-n", "20");
 });
 
 test("matrix, libraries, exhaust, scoreboard", () => {
   prints("libraries", "redis-py", "-f", "none", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../data/libraries`);
-  prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "0,G,RP1,FIFO", "-n", "2", "-o", "grid");
+  prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "0,G,fence-writes,FIFO", "-n", "2", "-o", "grid");
   valid("verbs.schema.json", JSON.parse(written("grid/matrix.json")));
   prints("exhaust", "redis-setpx", "-f", "1", "-c", "2");
   prints("exhaust", "redis-setpx-lease", "-f", "1", "-c", "2", "--kinds", "lost");
@@ -100,8 +100,8 @@ test("check, of a circle and with a linearization", () => {
 
 test("ci, with its own file, demo, new, list, doctor and version", () => {
   const file = { schema_version: 1, checks: [
-    { name: "breaks", lock: "redis-setpx", faults: ["gc-pause"], runs: 20, expect: "violation" },
-    { name: "fails", lock: "redis-setpx", faults: ["gc-pause"], runs: 20, expect: "safe" }] };
+    { name: "breaks", lock: "redis-setpx", faults: ["pause"], runs: 20, expect: "violation" },
+    { name: "fails", lock: "redis-setpx", faults: ["pause"], runs: 20, expect: "safe" }] };
   valid("lockstep.schema.json", file);
   mkdirSync(path.join(folder, "repository"), { recursive: true });
   writeFileSync(path.join(folder, "repository/lockstep.json"), JSON.stringify(file));
