@@ -139,8 +139,11 @@ target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES} SQLite::
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
   data/services/*.py)
 
-lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
-  lockstep::reports lockstep::deployment)
+lockstep_library(engine DEPENDS lockstep::campaign lockstep::harness lockstep::deployment)
+target_compile_definitions(lockstep_engine PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
+
+lockstep_library(cli DEPENDS lockstep::engine lockstep::reports)
+target_link_libraries(lockstep_engine PRIVATE lockstep::cli)
 lockstep_uses_headers(lockstep_cli CLI11::CLI11 nlohmann_json::nlohmann_json)
 lockstep_embed(lockstep_cli completion_files lockstep::completion_files cli/help/*sh)
 lockstep_embed(lockstep_cli schema_files lockstep::schema_files docs/*.schema.json)
@@ -167,7 +170,7 @@ lockstep_fingerprint(sources_digest.hpp.in ${LOCKSTEP_GENERATED}/sources_digest.
   ${deciding_sources})
 # `lockstep libraries --resume` keeps a row only if these sources are unchanged too.
 file(GLOB_RECURSE testing_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-  cli/assess/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
+  engine/*.[ch]pp cli/assess/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
 lockstep_fingerprint(testing_digest.hpp.in ${LOCKSTEP_GENERATED}/testing_digest.hpp
   ${testing_sources})
 target_sources(lockstep_cli PRIVATE

@@ -41,11 +41,11 @@ void check_keys(std::vector<KeyCheck>& keys, const Terms& terms) {
   }
 }
 
-Finding finding_of(KeyCheck& check, const Operations& operations, const Terms& terms,
-                   const detail::ReadableKind& kind) {
+KeyResult finding_of(KeyCheck& check, const Operations& operations, const Terms& terms,
+                     const detail::ReadableKind& kind) {
   const SearchResult& found = check.found;
   const std::vector<std::size_t>& indices = check.indices;
-  Finding finding{.key = check.key, .status = found.status, .steps = found.steps};
+  KeyResult finding{.key = check.key, .status = found.status, .steps = found.steps};
   finding.order.reserve(found.order.size());
   for (const auto i : found.order) finding.order.push_back(indices[i]);
   if (found.stuck != SearchResult::nothing) finding.stuck = indices[found.stuck];

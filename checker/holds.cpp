@@ -110,7 +110,7 @@ std::vector<std::size_t> few_enough(const Operations& operations,
   return some;
 }
 
-bool explain_holds(Finding& finding, const Operations& operations,
+bool explain_holds(KeyResult& finding, const Operations& operations,
                    std::span<const std::size_t> of_key) {
   const auto some = few_enough(operations, of_key, finding.conflict);
   const auto together = held_at_once(certain_holds(operations, some));

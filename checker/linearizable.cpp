@@ -40,7 +40,7 @@ std::string after(std::size_t operations) {
   return fmt::format("after the {} operations that can be ordered before it", operations);
 }
 
-void explain_stuck(Finding& finding, const Operations& operations, const std::string& state) {
+void explain_stuck(KeyResult& finding, const Operations& operations, const std::string& state) {
   const Operation& last = operations[*finding.stuck];
   // What was open at the same time and found no place either says what the choices were.
   for (const auto i : finding.order) {
@@ -65,7 +65,7 @@ void explain_stuck(Finding& finding, const Operations& operations, const std::st
                                     finding.key.empty() ? "the object" : finding.key, state);
 }
 
-void explain_cycle(Finding& finding, const Operations& operations) {
+void explain_cycle(KeyResult& finding, const Operations& operations) {
   if (finding.cycle.empty()) return;
   finding.conflict.clear();
   finding.explanation.clear();

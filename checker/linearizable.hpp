@@ -47,15 +47,15 @@ std::string describe(const Operation& operation);
 
 /// Explains a violation by the operation that could not be put in order. `state` is the object's
 /// after the longest prefix.
-void explain_stuck(Finding& finding, const Operations& operations, const std::string& state);
+void explain_stuck(KeyResult& finding, const Operations& operations, const std::string& state);
 
 /// Where there is a cycle, explains a violation by that instead.
-void explain_cycle(Finding& finding, const Operations& operations);
+void explain_cycle(KeyResult& finding, const Operations& operations);
 
 /// Explains a violation of a lock with owners by the processes that certainly hold at once, when
 /// there are such; otherwise changes nothing. The finding's conflict, if any, is what a monitor saw
 /// meet. See checker/holds.hpp.
-bool explain_holds(Finding& finding, const Operations& operations,
+bool explain_holds(KeyResult& finding, const Operations& operations,
                    std::span<const std::size_t> of_key);
 
 namespace detail {

@@ -28,8 +28,8 @@ const Model* find_model(std::string_view name) {
   return nullptr;
 }
 
-const Finding* Judgement::decisive() const {
-  for (const Finding& finding : findings) {
+const KeyResult* Judgement::decisive() const {
+  for (const KeyResult& finding : findings) {
     if (finding.status == status) return &finding;
   }
   return nullptr;

@@ -19,7 +19,7 @@
 namespace lockstep {
 
 /// What was found out about the operations on one key (one lock, one register).
-struct Finding {
+struct KeyResult {
   std::string key{};
   Status status = Status::unknown;
   /// holds: a linearization of the key's operations. Otherwise the longest prefix that could be
@@ -45,10 +45,10 @@ struct Finding {
 /// (Herlihy and Wing's locality).
 struct Judgement {
   Status status = Status::holds;
-  std::vector<Finding> findings;  // one for each key, in the order of appearance
+  std::vector<KeyResult> findings;  // one for each key, in the order of appearance
 
   /// The finding that decided: the first of the worst. Null when there were no operations.
-  const Finding* decisive() const;
+  const KeyResult* decisive() const;
 };
 
 using Judged = tl::expected<Judgement, HistoryError>;
@@ -66,8 +66,8 @@ struct Terms {
   /// lease: how long a grant lasts whose operation does not say so itself.
   std::optional<Duration> lease{};
   Method method = Method::automatic;
-  bool witness = true;  // Finding::order of a history that holds is wanted
-  bool core = true;     // Finding::core is wanted
+  bool witness = true;  // KeyResult::order of a history that holds is wanted
+  bool core = true;     // KeyResult::core is wanted
   /// Runs a task for every number below the first argument, in any order, perhaps some at once:
   /// keys are judged independently. Without it, one after the other.
   std::function<void(std::size_t, const std::function<void(std::size_t)>&)> spread{};
@@ -119,7 +119,7 @@ Judged check(const Model& model, const History& history, const Terms& terms = {}
 
 /// The independent verifier of a linearization: every operation that returned is in `order` once,
 /// none that failed is, none precedes one that returned before it was called, and the model
-/// allows the order. `order` is a Finding's, of the key given.
+/// allows the order. `order` is a KeyResult's, of the key given.
 bool verify_order(const Model& model, const Operations& operations, std::string_view key,
                   std::span<const std::size_t> order, const Terms& terms = {});
 

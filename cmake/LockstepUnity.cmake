@@ -30,7 +30,8 @@ endfunction()
 # gcc takes the members of a group for headers, in which a file-local type would be suspicious.
 target_compile_options(lockstep_compiler INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 
-# The target's sources that no group lists form one group for each top-level directory.
+# The target's sources that no group lists form one group for each top-level directory, or for each
+# subdirectory of engine/.
 function(lockstep_use_unity_groups target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${lockstep_unity} UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
@@ -38,7 +39,8 @@ function(lockstep_use_unity_groups target)
     get_source_file_property(group ${source} UNITY_GROUP)
     if(NOT group)
       file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
-      string(REGEX MATCH "^[^/]+" directory ${path})
+      string(REGEX MATCH "^(engine/)?[^/]+" directory ${path})
+      string(MAKE_C_IDENTIFIER ${directory} directory)
       set_source_files_properties(${source} PROPERTIES UNITY_GROUP other_${directory})
     endif()
   endforeach()

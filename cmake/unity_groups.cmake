@@ -185,7 +185,6 @@ lockstep_unity_group(cli catalog/catalog help/completion help/content help/layou
   reference/file_formats_page reference/markdown reference/pages)
 lockstep_unity_group(cli input/checkout input/fault_names input/finding_files input/project_file
   output/json_envelope scaffold/verb_init scaffold/workflow)
-lockstep_unity_group(cli assess/dependency_versions assess/saved_findings assess/test_files)
 
 # These files all use the same file-local names.
 lockstep_compile_alone(checker properties/document properties/effect_exclusion

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "findings/finding.hpp"
+#include "findings/finding_kind.hpp"
 
 namespace lockstep {
 

@@ -1,8 +1,10 @@
 #pragma once
 // How serious the result of two overlapping requests is.
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace lockstep {
@@ -21,6 +23,13 @@ constexpr std::array<std::string_view, 4> race_rank_names{"broken-invariant", "d
 
 constexpr std::string_view name_of(RaceRank rank) {
   return race_rank_names.at(static_cast<std::size_t>(rank));
+}
+
+/// "damaged data".
+inline std::string rank_text(RaceRank rank) {
+  std::string text(name_of(rank));
+  std::ranges::replace(text, '-', ' ');
+  return text;
 }
 
 }  // namespace lockstep

@@ -109,6 +109,7 @@ lockstep_test(workloads DEPENDS lockstep::workloads lockstep::sim)
 lockstep_test(backends DEPENDS lockstep::backends lockstep::sim)
 lockstep_test(checker DEPENDS lockstep::checker)
 lockstep_test(formats DEPENDS lockstep::formats ZLIB::ZLIB)
+lockstep_test(findings DEPENDS lockstep::findings)
 lockstep_test(reports DEPENDS lockstep::reports)
 lockstep_script_test(Schemas.DescribeTheJsonOutput reports 300 reports/export/schemas_test.py
   $<TARGET_FILE:lockstep>)

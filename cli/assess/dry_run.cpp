@@ -9,15 +9,15 @@
 #include <set>
 
 #include "checker/violation.hpp"
-#include "cli/assess/recorded/endpoint_report.hpp"
-#include "cli/assess/recorded/load_recording.hpp"
-#include "cli/assess/test_estimate.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/scaffold/source_hints.hpp"
 #include "core/events.hpp"
 #include "core/program_settings.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
+#include "engine/recorded/endpoint_report.hpp"
+#include "engine/recorded/load_recording.hpp"
+#include "engine/test/test_estimate.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/without_digits.hpp"
@@ -208,10 +208,10 @@ TextLines lock_lines(const Record& record) {
   }
   TextLines lines;
   for (const auto& [lock, holds] : locks) {
-    lines.push_back(fmt::format(
-        "{} (reported): {} by {}, the longest {}", shortened(lock, longest_dry_quote),
-        counted(holds.count, "hold"), counted(holds.clients.size(), "client"),
-        format_rounded(holds.longest)));
+    lines.push_back(fmt::format("{} (reported): {} by {}, the longest {}",
+                                shortened(lock, longest_dry_quote), counted(holds.count, "hold"),
+                                counted(holds.clients.size(), "client"),
+                                format_rounded(holds.longest)));
   }
   lines.insert(lines.end(), record.application.inferred.begin(), record.application.inferred.end());
   return lines;

@@ -1,8 +1,8 @@
 #pragma once
 // `lockstep test --dry-run`: makes one run without faults, and shows what the programs did in it.
 
-#include "cli/assess/test_job.hpp"
 #include "cli/verbs.hpp"
+#include "engine/test/test_job.hpp"
 
 namespace lockstep {
 

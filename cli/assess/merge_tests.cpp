@@ -4,12 +4,13 @@
 #include <filesystem>
 
 #include "cli/assess/new_findings.hpp"
-#include "cli/assess/saved_results.hpp"
-#include "cli/assess/test_runner.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/folder.hpp"
+#include "engine/saved/saved_results.hpp"
+#include "engine/test/test_runner.hpp"
+#include "findings/test_merge.hpp"
 #include "formats/history/detect.hpp"
-#include "reports/assess/test_merge.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -21,24 +22,25 @@ Checked<OutputFile> file_of_shard(const std::string& directory, const std::strin
   return OutputFile{name, std::move(*text)};
 }
 
-std::optional<reports::TestReport> result_in(const std::string& directory) {
+std::optional<TestReport> result_in(const std::string& directory) {
   const Checked<OutputFile> file = file_of_shard(directory, "test.json");
   return file ? reports::read_test_json(file->content) : std::nullopt;
 }
 
-std::vector<std::string> files_of_finding(const std::string& directory,
-                                          const reports::TestFinding& finding) {
-  std::vector<std::string> names{scenario_file_of(finding), timeline_file_of(finding)};
+std::vector<std::string> files_of_finding(const std::string& directory, const Finding& finding) {
+  std::vector<std::string> names{reports::scenario_file_of(finding),
+                                 reports::timeline_file_of(finding)};
   std::error_code absent;
   for (const auto& entry : std::filesystem::directory_iterator(directory, absent)) {
     const std::string name = entry.path().filename();
-    if (name.starts_with(log_prefix_of(finding)) && name.ends_with(".log")) names.push_back(name);
+    if (name.starts_with(reports::log_prefix_of(finding)) && name.ends_with(".log"))
+      names.push_back(name);
   }
   return names;
 }
 
 struct ShardResults {
-  std::vector<reports::TestReport> reports{};
+  std::vector<TestReport> reports{};
   std::vector<NewFindings> findings{};
   std::vector<std::string> unchecked_races{};
 };
@@ -46,7 +48,7 @@ struct ShardResults {
 Checked<ShardResults> read_shards(const std::vector<std::string>& directories) {
   ShardResults shards;
   for (const std::string& directory : directories) {
-    std::optional<reports::TestReport> result = result_in(directory);
+    std::optional<TestReport> result = result_in(directory);
     if (!result) {
       return complain({ExitCode::bad_file,
                        "this directory has no result of a shard",
@@ -80,38 +82,42 @@ Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext co
   }
   const Checked<ShardResults> shards = read_shards(request.files);
   if (!shards) return complain(shards.error());
-  Result<reports::MergedTest> merged = reports::merge_tests(shards->reports);
+  Result<MergedTest> merged = merge_tests(shards->reports);
   if (!merged) return complain({ExitCode::bad_file, merged.error().text, {}, {}, {}});
-  reports::TestReport& report = merged->report;
+  TestReport& report = merged->report;
   expect_saved_races(shards->unchecked_races, report);
   std::vector<OutputFile> files;
-  const std::vector<reports::TestFinding> in_shards = report.findings;
-  reports::name_findings(report.findings);
+  const std::vector<Finding> in_shards = report.findings;
+  name_findings(report.findings);
   for (std::size_t i = 0; i < report.findings.size(); ++i) {
-    reports::TestFinding& finding = report.findings[i];
+    Finding& finding = report.findings[i];
     if (finding.kind == FindingKind::note) continue;
     const std::string& shard = request.files[merged->sources[i]];
     for (const std::string& name : files_of_finding(shard, in_shards[i])) {
       Checked<OutputFile> file = file_of_shard(shard, name);
       if (!file) return complain(file.error());
-      file->name.replace(0, log_prefix_of(in_shards[i]).size(), log_prefix_of(finding));
+      file->name.replace(0, reports::log_prefix_of(in_shards[i]).size(),
+                         reports::log_prefix_of(finding));
       files.push_back(std::move(*file));
     }
     save_finding(shards->findings[merged->sources[i]], name_of(in_shards[i]), finding, report);
     // A single run cannot show that it matches no serial order.
     const char* const verb = finding.id == not_serializable_risk ? "test" : "explain";
-    finding.reproduce = finding.saved.empty()
-                            ? context.command(verb, path_in(request.out, scenario_file_of(finding)))
-                            : context.command("test", finding.saved);
+    finding.reproduce =
+        finding.saved.empty()
+            ? context.command(verb, path_in(request.out, reports::scenario_file_of(finding)))
+            : context.command("test", finding.saved);
   }
-  files.insert(files.end(), {{"test.json", test_json(report)}, {"index.html", test_page(report)}});
+  files.insert(files.end(), {{"test.json", reports::test_json(report)},
+                             {"index.html", reports::test_page(report)}});
   const ExitCode code = exit_code_of(status_of(report));
   reports::TextOptions text = text_options(context, false);
   text.exit_code = static_cast<int>(code);
   text.report = path_in(request.out, "index.html");
   if (!report.findings.empty() && is_open(report.findings.front()))
     text.reproduce = report.findings.front().reproduce;
-  context.terminal.out << (context.json ? test_json(report) : test_text(report, text))
+  context.terminal.out << (context.json ? reports::test_json(report)
+                                        : reports::test_text(report, text))
                        << std::flush;
   const Checked<void> written = write_output(request.out, files, context.terminal);
   if (!written) return complain(written.error());

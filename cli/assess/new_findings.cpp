@@ -8,16 +8,17 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "cli/assess/dependency_versions.hpp"
-#include "cli/assess/recorded/load_recording.hpp"
-#include "cli/assess/saved_findings.hpp"
-#include "cli/assess/saved_results.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/output/staging.hpp"
 #include "cli/support/descriptor.hpp"
+#include "engine/recorded/load_recording.hpp"
+#include "engine/saved/dependency_versions.hpp"
+#include "engine/saved/saved_findings.hpp"
+#include "engine/saved/saved_results.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -53,18 +54,17 @@ fs::path write_finding(const NewFindings& findings, const NewFinding& finding) {
   return directory;
 }
 
-NewFinding new_finding_of(const TestJob& job, const FinishedTest& finished, std::size_t index) {
-  const reports::TestFinding& finding = finished.report.findings[index];
-  const Scenario& scenario = finished.runs[index].scenario;
+NewFinding new_finding_of(const TestJob& job, const Finding& finding) {
+  const Scenario& scenario = finding.run.scenario;
   FindingNotes notes{.id = finding.id,
                      .is_bug = finding.kind == FindingKind::bug,
-                     .summary = summary_of(finding),
+                     .summary = reports::summary_of(finding),
                      .target = target_key(job),
                      .versions = dependency_versions(scenario),
                      .files = job.files};
   if (finding.race)
     notes.race = finding.race->accept.empty() ? finding.race->requests : finding.race->accept;
-  if (!uses_real_programs(scenario)) notes.conditions = finished.conditions[index];
+  if (!uses_real_programs(scenario)) notes.conditions = finding.conditions;
   // The relative paths are the same for every name that its directory may get.
   std::error_code absent;
   const fs::path directory =
@@ -85,20 +85,20 @@ std::string directory_in_checkout(const fs::path& named) {
 }  // namespace
 
 NewFindings new_findings_of(const TestJob& job, const FinishedTest& finished) {
-  const reports::TestReport& report = finished.report;
+  const TestReport& report = finished.report;
   NewFindings findings{
       job.findings_directory, job.known_findings, {}, races_of_other_shards(job, report)};
   for (std::size_t i = 0; job.saves_findings && i < report.findings.size(); ++i) {
-    const reports::TestFinding& finding = report.findings[i];
+    const Finding& finding = report.findings[i];
     // After an interruption, only a race is known to be confirmed and small.
     if (is_open(finding) && finding.saved.empty() && (!report.was_interrupted || finding.race))
-      findings.by_name.emplace(name_of(finding), new_finding_of(job, finished, i));
+      findings.by_name.emplace(name_of(finding), new_finding_of(job, finding));
   }
   return findings;
 }
 
-void save_finding(const NewFindings& findings, const std::string& name,
-                  reports::TestFinding& finding, reports::TestReport& report) {
+void save_finding(const NewFindings& findings, const std::string& name, Finding& finding,
+                  TestReport& report) {
   const auto found = findings.by_name.find(name);
   if (found == findings.by_name.end()) return;
   try {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/assess/test_runner.hpp"
 #include "cli/output/folder.hpp"
+#include "engine/test/test_runner.hpp"
 
 namespace lockstep {
 
@@ -31,8 +31,8 @@ NewFindings new_findings_of(const TestJob& job, const FinishedTest& finished);
 
 /// Saves the one with that name, if there is one, and notes its path in `finding`. It never changes
 /// an existing file.
-void save_finding(const NewFindings& findings, const std::string& name,
-                  reports::TestFinding& finding, reports::TestReport& report);
+void save_finding(const NewFindings& findings, const std::string& name, Finding& finding,
+                  TestReport& report);
 
 OutputFile shard_findings_file(const NewFindings& findings);
 /// Empty for a result without that file, such as one of an undivided test.

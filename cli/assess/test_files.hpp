@@ -4,16 +4,16 @@
 #include <string>
 #include <vector>
 
-#include "cli/assess/test_runner.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/verbs.hpp"
+#include "engine/test/test_runner.hpp"
 
 namespace lockstep {
 
 std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory);
 
 /// Gives each finding the command for its saved run. `directory` is empty if there is no -o.
-void point_to_saved_runs(reports::TestReport& report, const std::string& directory,
+void point_to_saved_runs(TestReport& report, const std::string& directory,
                          const VerbContext& context);
 
 /// The terminal output of one target.

@@ -8,15 +8,16 @@
 #include "backends/backend.hpp"
 #include "cli/assess/dry_run.hpp"
 #include "cli/assess/new_findings.hpp"
-#include "cli/assess/same_work.hpp"
-#include "cli/assess/saved_results.hpp"
 #include "cli/assess/test_files.hpp"
 #include "cli/check/output.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
+#include "engine/saved/saved_results.hpp"
+#include "engine/test/same_work.hpp"
 #include "programs/copies/copy_store.hpp"
 #include "programs/limit_variable.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -110,24 +111,24 @@ FinishedTest test_target(const TestJob& job, const VerbContext& context) {
   note_checkout(job.options.base, job.target, context.terminal);
   FinishedTest finished = run_test(job, context.terminal);
   if (const std::optional<TestJob> wider = job_for_retired_finding(job, finished.report)) {
-    std::vector<reports::SavedFindingResult> saved = std::move(finished.report.saved);
+    std::vector<SavedFindingResult> saved = std::move(finished.report.saved);
     finished = run_test(*wider, context.terminal);
     finished.report.saved = std::move(saved);
   }
   if (job.request.shard.empty()) {  // Otherwise the merge saves them.
     const NewFindings findings = new_findings_of(job, finished);
-    for (reports::TestFinding& finding : finished.report.findings)
+    for (Finding& finding : finished.report.findings)
       save_finding(findings, name_of(finding), finding, finished.report);
   }
   point_to_saved_runs(finished.report, job.request.output, context);
   return finished;
 }
 
-reports::CheckSuite suite_of_all(const std::vector<reports::TestReport>& results) {
-  if (results.size() == 1) return test_suite(results.front());
+reports::CheckSuite suite_of_all(const std::vector<TestReport>& results) {
+  if (results.size() == 1) return reports::test_suite(results.front());
   reports::CheckSuite all{"lockstep test", std::to_string(results.front().seed), {}};
-  for (const reports::TestReport& report : results) {
-    const reports::CheckSuite suite = test_suite(report);
+  for (const TestReport& report : results) {
+    const reports::CheckSuite suite = reports::test_suite(report);
     for (reports::CheckCase one : suite.cases) {
       one.name = report.subject + "/" + one.name;
       all.cases.push_back(std::move(one));
@@ -140,7 +141,7 @@ reports::CheckSuite suite_of_all(const std::vector<reports::TestReport>& results
 
 /// What the tests of all targets have found, and the files for the top of the output directory.
 struct TestResults {
-  std::vector<reports::TestReport> reports{};
+  std::vector<TestReport> reports{};
   std::vector<OutputFile> files{};
   ExitCode code = ExitCode::met;
 };
@@ -149,7 +150,7 @@ TestResults test_one(const TestJob& job, const VerbContext& context) {
   const FinishedTest finished = test_target(job, context);
   const std::string& output = job.request.output;
   // The result is printed first, so that it is not lost if a file cannot be written.
-  context.terminal.out << (context.json ? test_json(finished.report)
+  context.terminal.out << (context.json ? reports::test_json(finished.report)
                                         : test_output(finished, output, context))
                        << std::flush;
   TestResults results{.reports = {finished.report}, .code = finished.code};
@@ -196,13 +197,13 @@ Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const std::s
   }
   reports::TextOptions text = text_options(context, false);
   text.exit_code = static_cast<int>(results.code);
-  results.files = {{"test.json", tests_json(results.reports)}};
+  results.files = {{"test.json", reports::tests_json(results.reports)}};
   if (!output.empty()) {
-    results.files.push_back({"index.html", tests_page(results.reports, directories)});
+    results.files.push_back({"index.html", reports::tests_page(results.reports, directories)});
     text.report = path_in(output, "index.html");
   }
   context.terminal.out << (context.json ? results.files.front().content
-                                        : tests_text(results.reports, text))
+                                        : reports::tests_text(results.reports, text))
                        << std::flush;
   return results;
 }

@@ -13,7 +13,7 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "core/resource_alias.hpp"
 #include "findings/fault_table.hpp"
-#include "findings/finding.hpp"
+#include "findings/finding_kind.hpp"
 #include "formats/logs/known_programs.hpp"
 #include "harness/matrix/columns.hpp"
 #include "harness/search/strategies/strategy.hpp"

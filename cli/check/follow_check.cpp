@@ -27,7 +27,7 @@ std::optional<std::size_t> violated_after(const Model& model, const Terms& terms
                                           const Operations& operations, std::size_t events) {
   const Judged judged = model.check(operations, terms);
   if (!judged || judged->status != Status::violated) return std::nullopt;
-  for (const Finding& finding : judged->findings) {
+  for (const KeyResult& finding : judged->findings) {
     if (finding.status != Status::violated || !finding.stuck) continue;
     events = std::min<std::size_t>(events, operations[*finding.stuck].ret + 1);
   }

@@ -37,7 +37,7 @@ std::map<std::string, OpValue> infer_initial_values(const CheckCase& checked, Te
     if (!operations) break;
     const Judged judged = checked.model.check(*operations, terms);
     if (!judged) break;
-    for (const Finding& finding : judged->findings) {
+    for (const KeyResult& finding : judged->findings) {
       const auto values = possible.find(finding.key);
       if (finding.status != Status::violated || values == possible.end()) continue;
       const std::size_t next = ++tried[finding.key];
@@ -98,7 +98,7 @@ std::string initial_state_hint(const CheckCase& checked, const Judgement& judgem
   }
   if (!has_values(checked.model)) return {};
   const auto possible = possible_initial_values(checked.file().history);
-  for (const Finding& finding : judgement.findings) {
+  for (const KeyResult& finding : judgement.findings) {
     const auto values = possible.find(finding.key);
     if (finding.status != Status::violated || values == possible.end()) continue;
     return fmt::format(

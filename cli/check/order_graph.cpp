@@ -28,7 +28,7 @@ std::size_t node_of(reports::Graph& graph, const std::string& name) {
 
 std::string order_graph(const Judgement& judgement, const Operations& operations) {
   reports::Graph graph;
-  for (const Finding& finding : judgement.findings) {
+  for (const KeyResult& finding : judgement.findings) {
     if (finding.status == Status::violated && graph.title.empty())
       graph.title = finding.explanation;
     for (const OrderStep& step : finding.cycle) {

@@ -116,7 +116,7 @@ Verdict verdict_of(const Outcome& outcome, const Judgement& judgement) {
   overall.status = judgement.status;
   const auto finding =
       std::find_if(judgement.findings.begin(), judgement.findings.end(),
-                   [&](const Finding& one) { return one.status == judgement.status; });
+                   [&](const KeyResult& one) { return one.status == judgement.status; });
   if (finding != judgement.findings.end()) overall.explanation = finding->explanation;
   return overall;
 }
@@ -140,8 +140,7 @@ std::vector<OutputFile> check_page_files(const LoggedIncident& incident, const J
     view.begins = format_timestamp(nanos(begins), *file.utc_offset_minutes);
   if (all > holds.size()) {
     view.notes.push_back(fmt::format("the timeline shows the {} most relevant of {}",
-                                     grouped(holds.size()),
-                                     counted(all, "acquisition")));
+                                     grouped(holds.size()), counted(all, "acquisition")));
   }
   view.outcome.record = record_of(holds, begins);
   view.outcome.scenario.lock = "recording";

@@ -84,7 +84,7 @@ std::string_view status_text(Status status) {
   return "?";
 }
 
-void print_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
+void print_finding(const CheckCase& checked, const Operations& operations, const KeyResult& finding,
                    VerbContext context) {
   std::ostream& out = context.terminal.out;
   if (!finding.key.empty()) out << fmt::format("  key {}\n", printable(finding.key));
@@ -105,7 +105,7 @@ void print_finding(const CheckCase& checked, const Operations& operations, const
   for (const std::size_t i : finding.core) out << format_operation(checked, operations[i]);
 }
 
-void print_witness(const CheckCase& checked, const Operations& operations, const Finding& finding,
+void print_witness(const CheckCase& checked, const Operations& operations, const KeyResult& finding,
                    VerbContext context) {
   std::ostream& out = context.terminal.out;
   out << fmt::format("  {}{}in this order:\n",
@@ -187,7 +187,7 @@ void print_result(const LoggedIncident& incident, const Judgement& judgement, Ve
     out << fmt::format("  {}\n", printable(hint));
   }
   if (answered && !incident.holdings.overlaps.empty()) return;
-  for (const Finding& finding : judgement.findings) {
+  for (const KeyResult& finding : judgement.findings) {
     if (finding.status == Status::holds) {
       if (checked.request.witness) print_witness(checked, operations, finding, context);
       continue;
@@ -222,7 +222,8 @@ void write_step(JsonWriter& json, const CheckCase& checked, const Operations& op
   json.end();
 }
 
-void print_result_json(const LoggedIncident& incident, const Judgement& judgement, VerbContext context) {
+void print_result_json(const LoggedIncident& incident, const Judgement& judgement,
+                       VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   JsonWriter json;
@@ -232,7 +233,7 @@ void print_result_json(const LoggedIncident& incident, const Judgement& judgemen
   const Totals all = totals_of(incident, judgement);
   json.field("events", all.events).field("operations", all.operations);
   json.key("keys").array();
-  for (const Finding& finding : judgement.findings) {
+  for (const KeyResult& finding : judgement.findings) {
     json.object().field("key", finding.key).field("status", name_of(finding.status));
     json.field("steps", finding.steps).field("explanation", finding.explanation);
     json.key("conflict").array();

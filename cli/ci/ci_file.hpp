@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/assess/test_job.hpp"
 #include "cli/support/complaint.hpp"
+#include "engine/test/test_job.hpp"
 #include "harness/draw.hpp"
 
 namespace lockstep {

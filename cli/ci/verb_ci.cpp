@@ -26,6 +26,7 @@
 #include "harness/campaign/rows.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -289,7 +290,7 @@ class CiSession {
       if (one.file.empty()) one.file = request_.file;
       Extent extent{finished.report.runs};
       if (&one == &suite.cases.back()) {
-        extent.not_tested = untested_parts_of(finished.report);
+        extent.not_tested = reports::untested_parts_of(finished.report);
         extent.warnings = finished.report.warnings;
       }
       cases_.push_back(std::move(one));

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/support/complaint.hpp"
-#include "harness/assess/conditions.hpp"
+#include "findings/conditions.hpp"
 
 namespace lockstep {
 
@@ -24,7 +24,8 @@ struct FindingNotes {
   std::vector<assess::Condition> conditions{};  // only of a model
   std::map<std::string, std::string> versions{};
   std::string race{};  // tells it from other races with the same identifier
-  /// The checksums of the project's files (cli/assess/project_files.hpp). Early releases have none.
+  /// The checksums of the project's files (engine/saved/project_files.hpp). Early releases have
+  /// none.
   std::map<std::string, std::string> files{};
 };
 

@@ -47,7 +47,7 @@ bool is_bug_of_server(std::string_view id) {
 
 TestedCell failed_cell(const FaultColumn& column, const FinishedTest& test,
                        const std::string& fault) {
-  const reports::FaultResult& failure = test.report.failures.at(fault);
+  const FaultResult& failure = test.report.failures.at(fault);
   if (is_bug_of_server(failure.id)) {
     return {{.fault = {},
              .result = LibraryResult::undecided,
@@ -62,13 +62,12 @@ TestedCell failed_cell(const FaultColumn& column, const FinishedTest& test,
   cell.remedy = is_bug ? "a correct lock of this type tolerates this" : column.remedy;
   if (!is_bug && cell.result == LibraryResult::deadlock)
     cell.remedy = "give the lock an expiry, or remove it when its holder has died";
-  for (std::size_t i = 0; i < test.report.findings.size(); ++i) {
-    const reports::TestFinding& finding = test.report.findings[i];
+  for (const Finding& finding : test.report.findings) {
     if (finding.id != failure.id || finding.kind == FindingKind::note) continue;
     if (cell.sentence.empty()) cell.sentence = finding.diagnosis.result;
     // A test shrinks only one run of each finding, which may be that of another column.
-    if (std::ranges::count(test.conditions[i], fault, &assess::Condition::summary) > 0)
-      tested.run = &test.runs[i];
+    if (std::ranges::count(finding.conditions, fault, &assess::Condition::summary) > 0)
+      tested.run = &finding.run;
   }
   return tested;
 }
@@ -104,7 +103,7 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   return worst;
 }
 
-void excuse_stuck_lock(reports::TestReport& report) {
+void excuse_stuck_lock(TestReport& report) {
   constexpr std::string_view stuck = "deadlock";
   for (const auto& [fault, result] : report.results) {
     if (result && result->id == stuck && !ends_program(fault)) return;
@@ -114,7 +113,7 @@ void excuse_stuck_lock(reports::TestReport& report) {
     failure.id = name_of(FaultId::client_crash);
     failure.kind = FindingKind::risk;
   };
-  for (reports::TestFinding& finding : report.findings) {
+  for (Finding& finding : report.findings) {
     if (finding.id == stuck)
       finding.diagnosis.fix = {.text = "The library does not claim to free it, so you must."};
     excuse(finding);
@@ -138,10 +137,8 @@ reports::LossNotice earliest_notice(const FinishedTest& test) {
   return notices.empty() ? reports::LossNotice::not_applicable : *notices.begin();
 }
 
-reports::TestReport without_bugs_of_servers(reports::TestReport report) {
-  const auto is_of_server = [](const reports::TestFinding& one) {
-    return is_bug_of_server(one.id);
-  };
+TestReport without_bugs_of_servers(TestReport report) {
+  const auto is_of_server = [](const Finding& one) { return is_bug_of_server(one.id); };
   if (std::erase_if(report.findings, is_of_server) > 0)
     report.gaps.push_back({GapKind::failed_server, "the server itself failed"});
   return report;

@@ -1,8 +1,8 @@
 #pragma once
 // Turns the result of a library's test into the cells of its row.
 
-#include "cli/assess/test_runner.hpp"
 #include "cli/libraries/columns.hpp"
+#include "engine/test/test_runner.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
@@ -17,13 +17,13 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test);
 
 /// Turns the bug into a risk if a crash is all that leaves the lock stuck. Use it for a library
 /// that does not claim to free such a lock.
-void excuse_stuck_lock(reports::TestReport& report);
+void excuse_stuck_lock(TestReport& report);
 
 /// The earliest notice that a stale holder got in the test's runs.
 reports::LossNotice earliest_notice(const FinishedTest& test);
 
 /// What the test says about the library.
-reports::TestReport without_bugs_of_servers(reports::TestReport report);
+TestReport without_bugs_of_servers(TestReport report);
 
 /// The worst damage in a run, its explanation, and when stale holders learned of their loss.
 reports::LibraryCell cell_for_outcome(const Outcome& outcome);

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "cli/assess/test_job.hpp"
 #include "cli/libraries/columns.hpp"
+#include "engine/test/test_job.hpp"
 #include "programs/deployment/library.hpp"
 
 namespace lockstep {

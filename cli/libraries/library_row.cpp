@@ -10,6 +10,7 @@
 #include "cli/libraries/row_summary.hpp"
 #include "cli/output/explained_run.hpp"
 #include "formats/text/shell_word.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 
@@ -78,9 +79,9 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
         worst = std::move(finished);
     }
     if (!worst) continue;
-    const reports::TestReport of_library = without_bugs_of_servers(worst->report);
+    const TestReport of_library = without_bugs_of_servers(worst->report);
     reports::LibraryTest& test = *row.tests.insert(
-        row.tests.begin(), {is_failover, status_of(of_library), summary_of(of_library)});
+        row.tests.begin(), {is_failover, status_of(of_library), reports::summary_of(of_library)});
     if (request_.output.empty()) continue;
     const std::string name = library.name + (is_failover ? ".failover" : "");
     const std::string directory = path_in(request_.output, name);

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/assess/test_runner.hpp"
 #include "cli/libraries/library_jobs.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/verbs.hpp"
+#include "engine/test/test_runner.hpp"
 
 namespace lockstep {
 

@@ -16,8 +16,8 @@ std::string remedy_for(const FaultType& fault, const reports::LibraryRow& row) {
   return std::string(find_fault_column(code.empty() ? "pause" : code)->remedy);
 }
 
-void add_risk(const FaultType& fault, const reports::TestReport& report, reports::LibraryRow& row) {
-  const auto finding = std::ranges::find(report.findings, fault.name, &reports::TestFinding::id);
+void add_risk(const FaultType& fault, const TestReport& report, reports::LibraryRow& row) {
+  const auto finding = std::ranges::find(report.findings, fault.name, &Finding::id);
   const Margin margin =
       finding == report.findings.end() ? Margin() : finding->margin.value_or(Margin());
   const auto known = std::ranges::find(row.risks, fault.name, &reports::LibraryRisk::name);
@@ -35,14 +35,13 @@ bool reports_tokens(const Outcome& run) {
 }  // namespace
 
 void add_to_summary(const FinishedTest& test, reports::LibraryRow& row) {
-  const reports::TestReport report = without_bugs_of_servers(test.report);
+  const TestReport report = without_bugs_of_servers(test.report);
   for (const auto& [fault, result] : report.results) {
     if (!result) continue;
     const FaultType* const risk = find_fault_type(result->id);
     if (result->kind == FindingKind::risk && risk != nullptr) add_risk(*risk, report, row);
-    const bool is_bug =
-        result->kind == FindingKind::bug &&
-        std::ranges::count(report.findings, result->id, &reports::TestFinding::id) > 0;
+    const bool is_bug = result->kind == FindingKind::bug &&
+                        std::ranges::count(report.findings, result->id, &Finding::id) > 0;
     if (is_bug && std::ranges::count(row.faults_with_bugs, name_of(fault)) == 0)
       row.faults_with_bugs.emplace_back(name_of(fault));
   }

@@ -1,7 +1,7 @@
 #pragma once
 // What a library's row says besides its cells: risks, margins, fencing tokens and the loss notice.
 
-#include "cli/assess/test_runner.hpp"
+#include "engine/test/test_runner.hpp"
 #include "reports/assess/library_table.hpp"
 
 namespace lockstep {

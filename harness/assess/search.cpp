@@ -144,7 +144,7 @@ class Round {
     if (!type_.is_program || !options_.on_bug || !findings_.has_bug()) return;
     const Findings so_far = findings_;
     lock.unlock();
-    for (const Finding& one : so_far.list) {
+    for (const FailedTrial& one : so_far.list) {
       if (one.symptom.kind == FindingKind::bug)
         options_.on_bug({one, so_far.evidence, type_, true});
     }

@@ -23,7 +23,7 @@ struct SearchProgress {
 
 /// A bug of real programs that the result will have, with what is known so far.
 struct EarlyBug {
-  Finding finding;
+  FailedTrial failed;
   TestEvidence evidence;
   LockType type;
   bool is_kept = false;  // The result has this very run, unless a later one shows more damage.

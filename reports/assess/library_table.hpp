@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep::reports {
 

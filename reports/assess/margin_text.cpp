@@ -16,8 +16,8 @@ namespace {
 constexpr std::size_t fault_column = 19;
 constexpr std::size_t result_column = 10;
 
-const TestFinding* finding_named(const TestReport& report, std::string_view id) {
-  const auto found = std::ranges::find(report.findings, id, &TestFinding::id);
+const Finding* finding_named(const TestReport& report, std::string_view id) {
+  const auto found = std::ranges::find(report.findings, id, &Finding::id);
   return found == report.findings.end() ? nullptr : &*found;
 }
 
@@ -27,13 +27,13 @@ std::string result_word(const std::optional<FaultResult>& result) {
 }
 
 bool is_accepted(const TestReport& report, const std::optional<FaultResult>& result) {
-  const TestFinding* const finding = result ? finding_named(report, result->id) : nullptr;
+  const Finding* const finding = result ? finding_named(report, result->id) : nullptr;
   return finding != nullptr && finding->accepted;
 }
 
 /// The margin that the cell of a comparison shows; null if it shows none.
 const Margin* shown_margin(const TestReport& report, FaultId fault) {
-  const TestFinding* const finding = finding_named(report, name_of(fault));
+  const Finding* const finding = finding_named(report, name_of(fault));
   const bool is_shown = finding != nullptr && finding->margin && finding->margin->safe > 0 &&
                         finding->margin->lease == 0s;
   return is_shown ? &*finding->margin : nullptr;
@@ -66,7 +66,7 @@ std::string comparison_cell(const TestReport& report, FaultId fault) {
 }
 
 /// It leaves a tenth for the small changes that any edit makes. Empty without a margin.
-std::string suggested_margin(const TestFinding& finding) {
+std::string suggested_margin(const Finding& finding) {
   if (!finding.margin || finding.margin->safe == 0 || finding.margin->lease > 0s) return "";
   const std::int64_t size = finding.margin->safe / 10 * 9;
   std::int64_t unit = 1;
@@ -85,7 +85,7 @@ std::string size_text(const FaultScale& scale, std::int64_t size) {
                              : fmt::format("{:.9g} s", number / 1e9);
 }
 
-std::string margin_text(const TestFinding& finding) {
+std::string margin_text(const Finding& finding) {
   if (finding.kind != FindingKind::risk || find_fault_type(finding.id) == nullptr) return "";
   const FaultScale* const scale = scale_of(finding.id);
   if (scale == nullptr) return "none: it can fail whenever this happens";
@@ -113,7 +113,7 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
     if (fault == FaultId::clock_drift && !result && report.lease && !report.points.empty())
       margin = "no failure at 100% drift, the most that is tried";
     if (result && result->kind == FindingKind::risk) {
-      const TestFinding* const own = finding_named(report, name_of(fault));
+      const Finding* const own = finding_named(report, name_of(fault));
       margin =
           own != nullptr && own->kind == result->kind ? margin_text(*own) : "see " + result->id;
     }
@@ -183,7 +183,7 @@ std::string margins_side_by_side(const std::vector<TestReport>& reports, const A
   return text + "\n" + comparison_legend(reports) + "\n\n";
 }
 
-std::string accept_entry(const TestFinding& finding) {
+std::string accept_entry(const Finding& finding) {
   // A JSON string is also one of TOML.
   JsonWriter reason;
   reason.value(finding.reason.empty() ? "the reason" : printable(finding.reason));
@@ -192,7 +192,7 @@ std::string accept_entry(const TestFinding& finding) {
   return fmt::format(R"({} = {{ margin = "{}", reason = {} }})", finding.id, margin, reason.text());
 }
 
-std::string accept_option(const TestFinding& finding) {
+std::string accept_option(const Finding& finding) {
   const std::string margin = suggested_margin(finding);
   return margin.empty() ? finding.id : finding.id + "=" + margin;
 }

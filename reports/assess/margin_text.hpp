@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/text/ansi_style.hpp"
 
 namespace lockstep::reports {
@@ -12,7 +12,7 @@ namespace lockstep::reports {
 /// "4.8 s" or "54%".
 std::string size_text(const FaultScale& scale, std::int64_t size);
 /// "safe up to a pause of 4.8 s"; empty unless the finding is a risk that is named after a fault.
-std::string margin_text(const TestFinding& finding);
+std::string margin_text(const Finding& finding);
 /// "blocked for 10 s after a crash"; empty if no run showed that.
 std::string blocked_text(const TestReport& report);
 
@@ -26,7 +26,7 @@ std::string comparison_legend(const std::vector<TestReport>& reports);
 std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style);
 
 /// What accepts the risk with most of its margin: a line for [accept], and a value for --accept.
-std::string accept_entry(const TestFinding& finding);
-std::string accept_option(const TestFinding& finding);
+std::string accept_entry(const Finding& finding);
+std::string accept_option(const Finding& finding);
 
 }  // namespace lockstep::reports

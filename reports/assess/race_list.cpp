@@ -38,16 +38,10 @@ std::string result_of_race(const Diagnosis& diagnosis) {
 
 }  // namespace
 
-std::string rank_text(RaceRank rank) {
-  std::string text(name_of(rank));
-  std::ranges::replace(text, '-', ' ');
-  return text;
-}
-
 std::string race_list(const TestReport& report, const AnsiStyle& style, bool has_all_causes) {
   std::string text;
   std::size_t count = 0;
-  for (const TestFinding& finding : report.findings) {
+  for (const Finding& finding : report.findings) {
     if (!finding.race || !is_open(finding)) continue;
     text += fmt::format("{:>3}. {}: {}\n", ++count, style.bold(rank_text(finding.race->rank)),
                         printable(finding.race->requests));

@@ -3,13 +3,11 @@
 
 #include <string>
 
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/text/ansi_style.hpp"
 
 namespace lockstep::reports {
 
-/// "damaged data".
-std::string rank_text(RaceRank rank);
 /// Empty unless there are several open races, because the report explains the first one anyway.
 std::string race_list(const TestReport& report, const AnsiStyle& style, bool has_all_causes);
 

@@ -4,13 +4,13 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/export/diagnosis_json.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-void write_margin(JsonWriter& json, const TestFinding& finding) {
+void write_margin(JsonWriter& json, const Finding& finding) {
   json.key("margin");
   if (!finding.margin) {
     json.null();
@@ -40,7 +40,7 @@ void write_results(JsonWriter& json, const TestReport& report) {
   report.blocked_by_crash ? json.value(*report.blocked_by_crash / 1ms) : json.null();
 }
 
-void write_finding(JsonWriter& json, const TestFinding& finding) {
+void write_finding(JsonWriter& json, const Finding& finding) {
   const Diagnosis& diagnosis = finding.diagnosis;
   json.object().field("id", finding.id).field("kind", name_of(finding.kind));
   json.field("accepted", finding.accepted).field("summary", summary_of(finding));
@@ -137,7 +137,7 @@ void write_test(JsonWriter& json, const TestReport& report) {
   json.object().field("schema_version", 1).field("verb", "test");
   json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
   json.field("target", report.subject).key("findings").array();
-  for (const TestFinding& finding : report.findings) write_finding(json, finding);
+  for (const Finding& finding : report.findings) write_finding(json, finding);
   json.end();
   write_gaps(json, report);
   json.field("tested", report.tested).field("not_tested", untested_parts_of(report));
@@ -153,7 +153,7 @@ void write_test(JsonWriter& json, const TestReport& report) {
   json.field("wall_ms", report.wall / 1ms).end();
 }
 
-CheckCase case_of(const TestFinding& finding) {
+CheckCase case_of(const Finding& finding) {
   CheckCase one{fmt::format("{}/{}", name_of(finding.kind), name_of(finding))};
   one.description = summary_of(finding);
   if (finding.kind != FindingKind::note) {
@@ -191,7 +191,7 @@ std::string tests_json(const std::vector<TestReport>& reports) {
 
 CheckSuite test_suite(const TestReport& report) {
   CheckSuite suite{"lockstep test", std::to_string(report.seed), {}, report.warnings};
-  for (const TestFinding& finding : report.findings) suite.cases.push_back(case_of(finding));
+  for (const Finding& finding : report.findings) suite.cases.push_back(case_of(finding));
   if (status_of(report) != TestStatus::bug) {
     CheckCase no_bugs{"no-bugs"};
     no_bugs.description = "the test finished its plan and found no bug";

@@ -11,7 +11,7 @@
 #include "formats/wording/sentences.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/race_list.hpp"
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/html/evidence_diagram.hpp"
 #include "reports/html/picture/picture.hpp"
 #include "reports/html/template.hpp"
@@ -31,16 +31,17 @@ std::string test_style() {
 }
 
 /// A built-in lock has the picture of a lesson, which also shows the server's state and the data.
-std::optional<Picture> picture_of_model(const TestFinding& finding, const Outcome* run) {
-  if (run == nullptr || run->record.events || finding.diagnosis.has_lock_history)
+std::optional<Picture> picture_of_model(const Finding& finding) {
+  const Outcome& run = finding.run;
+  if (run.stats.events == 0 || run.record.events || finding.diagnosis.has_lock_history)
     return std::nullopt;
-  Picture picture(*run, {.server_lanes = run->record.quorum > 1});
+  Picture picture(run, {.server_lanes = run.record.quorum > 1});
   return picture.empty() ? std::nullopt : std::optional(std::move(picture));
 }
 
-std::string finding_body(const TestFinding& finding, const Outcome* run) {
+std::string finding_body(const Finding& finding) {
   const Diagnosis& diagnosis = finding.diagnosis;
-  const std::optional<Picture> picture = picture_of_model(finding, run);
+  const std::optional<Picture> picture = picture_of_model(finding);
   return render_template(embedded::finding_html,
                          {{"cause_html", picture ? picture->named(diagnosis.cause)
                                                  : with_lane_colors(diagnosis, diagnosis.cause)},
@@ -61,7 +62,7 @@ std::string finding_body(const TestFinding& finding, const Outcome* run) {
                           {"acceptance", accept_option(finding)}});
 }
 
-TemplateData finding_section(const TestFinding& finding, const Outcome* run) {
+TemplateData finding_section(const Finding& finding) {
   const std::vector<CodeExcerpt> code = code_excerpts(finding.diagnosis);
   const bool has_line = !code.empty() && !code.front().line.file.empty();
   const bool is_note = finding.kind == FindingKind::note;
@@ -71,7 +72,7 @@ TemplateData finding_section(const TestFinding& finding, const Outcome* run) {
           {"kind_html", kind_badge(finding.kind, finding.accepted)},
           {"sentence", printable(sentence_case(rank + summary_of(finding)))},
           {"place", has_line ? brief_text(file_and_line(code.front().line)) : ""},
-          {"body_html", is_note ? "" : finding_body(finding, run)}};
+          {"body_html", is_note ? "" : finding_body(finding)}};
 }
 
 /// One row for each fault that led to a listed finding, worst first. A bug that needs no fault
@@ -83,7 +84,7 @@ std::vector<TemplateData> failure_rows(const TestReport& report) {
   std::vector<TemplateData> rows;
   std::set<std::string> faultless;
   for (const auto& [fault, result] : failures) {
-    const auto finding = std::ranges::find(report.findings, result.id, &TestFinding::id);
+    const auto finding = std::ranges::find(report.findings, result.id, &Finding::id);
     if (finding == report.findings.end()) continue;
     const bool needs_no_fault =
         finding->kind == FindingKind::bug && finding->diagnosis.needs_no_fault;
@@ -116,14 +117,13 @@ std::string title_of(const TestReport& report) {
 
 }  // namespace
 
-std::string test_page(const TestReport& report, std::span<const Outcome> runs) {
+std::string test_page(const TestReport& report) {
   const TestStatus status = status_of(report);
   const bool opens_with_finding = status == TestStatus::bug || status == TestStatus::risk;
   std::vector<TemplateData> first;
   std::vector<TemplateData> others;
   for (std::size_t i = 0; i < report.findings.size(); ++i) {
-    (i == 0 && opens_with_finding ? first : others)
-        .push_back(finding_section(report.findings[i], i < runs.size() ? &runs[i] : nullptr));
+    (i == 0 && opens_with_finding ? first : others).push_back(finding_section(report.findings[i]));
   }
   std::vector<std::string> passed = report.tested;
   std::erase_if(passed, [&](const std::string& fault) { return report.failures.contains(fault); });
@@ -158,7 +158,7 @@ std::string tests_page(const std::vector<TestReport>& reports,
   for (std::size_t i = 0; i < reports.size(); ++i) {
     const TestReport& report = reports[i];
     const bool has_finding = !report.findings.empty() && is_open(report.findings.front());
-    const TestFinding first = has_finding ? report.findings.front() : TestFinding();
+    const Finding first = has_finding ? report.findings.front() : Finding();
     targets.push_back({{"subject", printable(report.subject)},
                        {"directory", directories.at(i)},
                        {"status_html", status_badge(status_of(report))},

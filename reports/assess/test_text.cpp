@@ -8,7 +8,7 @@
 #include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/race_list.hpp"
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
 
@@ -49,14 +49,13 @@ class TestText {
     if (options_.detail == Detail::headline) return first_line();
     if (status_ == TestStatus::pass || status_ == TestStatus::unknown) {
       // No row of the table stands for this risk.
-      const auto race =
-          std::ranges::find(report_.findings, not_serializable_risk, &TestFinding::id);
+      const auto race = std::ranges::find(report_.findings, not_serializable_risk, &Finding::id);
       const bool has_race = race != report_.findings.end() && is_open(*race);
       return paragraphs({first_line() + next_step(), has_race ? details(*race) : "",
                          race_list(report_, style_, is_full()), table(), finding_lists(0),
                          coverage(true), ending()});
     }
-    const TestFinding& main = report_.findings.front();
+    const Finding& main = report_.findings.front();
     const std::string answer = first_line() + cause_and_fix(main);
     const std::string rest = paragraphs(
         {finding_lists(is_full() ? report_.findings.size() : 1) + coverage(is_full()), ending()});
@@ -84,7 +83,7 @@ class TestText {
   }
 
   /// Whether the file accepts the risk at any margin, although it has one.
-  static bool is_unbounded(const TestFinding& one) {
+  static bool is_unbounded(const Finding& one) {
     return one.accepted && !one.reason.empty() && one.relied_on == 0 &&
            accept_option(one) != one.id;
   }
@@ -92,7 +91,7 @@ class TestText {
   std::string accept_help() const {
     if (!report_.can_accept_risks || status_ == TestStatus::unknown) return "";
     std::string entries;
-    for (const TestFinding& one : report_.findings) {
+    for (const Finding& one : report_.findings) {
       // The fix of a difference names the data to accept, which is less than the whole risk.
       if (one.kind != FindingKind::risk || one.id == not_serializable_risk) continue;
       if (is_open(one) && !report_.file.ends_with("lockstep.toml"))
@@ -119,7 +118,7 @@ class TestText {
   }
 
   std::string next_step() const {
-    const bool has_accepted = std::ranges::any_of(report_.findings, &TestFinding::accepted);
+    const bool has_accepted = std::ranges::any_of(report_.findings, &Finding::accepted);
     const std::string text =
         status_ == TestStatus::unknown ? main_gap_of(report_).remedy
         : report_.has_only_saved_runs  ? "Keep it as a regression test."
@@ -131,21 +130,21 @@ class TestText {
   }
 
   /// A risk's headline names its fault. Without differences, nothing else would name the damage.
-  std::string damage_of(const TestFinding& finding) const {
+  std::string damage_of(const Finding& finding) const {
     const Diagnosis& diagnosis = finding.diagnosis;
     const bool is_unnamed = finding.kind == FindingKind::risk && diagnosis.differences.empty() &&
                             diagnosis.property == "invariants";
     return is_unnamed ? labelled(style_.bold("Data"), diagnosis.result, diagnosis_indent) : "";
   }
 
-  std::string cause_and_fix(const TestFinding& finding) const {
+  std::string cause_and_fix(const Finding& finding) const {
     Fix fix = finding.diagnosis.fix;
     fix.text = fix_of(finding);
     return damage_of(finding) + cause_text(finding.diagnosis, options_.colour) +
            fix_text(fix, options_.colour);
   }
 
-  std::string details(const TestFinding& finding) const {
+  std::string details(const Finding& finding) const {
     if (finding.kind == FindingKind::note) return "";
     const std::string title = fmt::format("{}: {}", name_of(finding), summary_of(finding));
     return paragraphs(
@@ -167,7 +166,7 @@ class TestText {
     std::vector<std::string> notes;
     std::vector<std::string> lucky;
     for (std::size_t i = 0; i < report_.findings.size(); ++i) {
-      const TestFinding& finding = report_.findings[i];
+      const Finding& finding = report_.findings[i];
       if (finding.kind == FindingKind::note && finding.id == "sql-timeout") {
         timeout = field("Note", {"It is " + summary_of(finding) + "."});
       } else if (finding.kind == FindingKind::note) {
@@ -187,7 +186,7 @@ class TestText {
     }
     if (!lucky.empty()) lucky.front().insert(0, "Two clients held the lock. No damage was seen: ");
     std::string reasons;
-    for (const TestFinding& finding : report_.findings) {
+    for (const Finding& finding : report_.findings) {
       if (!finding.accepted || finding.reason.empty() || name_of(finding) != finding.id) continue;
       reasons += field("Accepted", {fmt::format("{}: {}", finding.id, finding.reason)});
       std::erase(accepted, finding.id);
@@ -230,7 +229,7 @@ class TestText {
     for (const SavedFindingResult& one : report_.saved) {
       // A longer lease makes the saved run pass, but a longer fault still shows its risk.
       const std::string name = one.path.substr(one.path.rfind('/') + 1);
-      const bool remains = std::ranges::any_of(report_.findings, [&](const TestFinding& finding) {
+      const bool remains = std::ranges::any_of(report_.findings, [&](const Finding& finding) {
         return finding.kind == FindingKind::risk && !finding.race && name.starts_with(finding.id);
       });
       if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs &&
@@ -250,15 +249,13 @@ class TestText {
     }
     text += accept_help();
     const auto count = [&](FindingKind kind) {
-      const auto matches = [kind](const TestFinding& one) {
-        return one.kind == kind && is_open(one);
-      };
+      const auto matches = [kind](const Finding& one) { return one.kind == kind && is_open(one); };
       return counted(static_cast<std::uint64_t>(std::ranges::count_if(report_.findings, matches)),
                      name_of(kind));
     };
     std::string counts = count(FindingKind::bug);
     if (status_ != TestStatus::bug) {
-      const auto accepted = std::ranges::count(report_.findings, true, &TestFinding::accepted);
+      const auto accepted = std::ranges::count(report_.findings, true, &Finding::accepted);
       counts += ", " + count(FindingKind::risk);
       if (accepted > 0) counts += fmt::format(", {} accepted", accepted);
     }

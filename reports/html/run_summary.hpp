@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/outcome.hpp"
-#include "findings/finding.hpp"
+#include "findings/finding_kind.hpp"
 #include "reports/html/picture/picture.hpp"
 #include "reports/text/summary.hpp"
 

@@ -119,8 +119,8 @@ int main(int count, char** words) {
   lockstep::write(folder, "vast.html", lockstep::vast_names());
   lockstep::write(folder, "million.html", lockstep::long_run(77'000));
   std::ofstream(folder + "/odds.html") << lockstep::reports::odds_page(lockstep::odds());
-  const lockstep::reports::TestReport many = lockstep::reports::report_with_findings(30);
-  std::ofstream(folder + "/findings.html") << test_page(many);
+  const lockstep::TestReport many = lockstep::reports::report_with_findings(30);
+  std::ofstream(folder + "/findings.html") << lockstep::reports::test_page(many);
   std::ofstream(folder + "/targets.html")
       << lockstep::reports::tests_page({many, many, many}, {"a", "b", "c"});
   return 0;

@@ -61,7 +61,7 @@ class Agreement {
   }
   bool fits(const Operations& some) const { return some_order_fits(model_, some, world_.terms); }
 
-  void follow_evidence(const Finding& finding) const {
+  void follow_evidence(const KeyResult& finding) const {
     if (finding.status == Status::holds) {
       ensure(verify_order(model_, all_, finding.key, finding.order, world_.terms), "no witness");
       return;
@@ -79,7 +79,7 @@ class Agreement {
 
   /// No order fits the core; one does without any one operation of it. In the models of data, what
   /// is dropped may have been at any time.
-  void follow_core(const Finding& finding, std::uint64_t end) const {
+  void follow_core(const KeyResult& finding, std::uint64_t end) const {
     ensure(!finding.core.empty(), "no core");
     static const std::set<std::string> data = {"register", "cas-register", "kv", "set"};
     const bool free = data.contains(world_.model);

@@ -29,7 +29,7 @@ Operations operations(const History& history) {
 }
 
 // What follows from a finding, whatever the model: witnesses and prefixes that hold water.
-void check_evidence(const Model& by, const History& history, const Finding& finding) {
+void check_evidence(const Model& by, const History& history, const KeyResult& finding) {
   const Operations all = operations(history);
   if (finding.status == Status::holds) {
     RC_ASSERT(verify_order(by, all, finding.key, finding.order));
@@ -52,7 +52,7 @@ void check_against_brute_force(std::string_view name, const History& history) {
   const bool fits = some_order_fits(by, all);
   RC_ASSERT((judgement.status == Status::holds) == fits);
   RC_ASSERT(judgement.status != Status::unknown);
-  for (const Finding& finding : judgement.findings) check_evidence(by, history, finding);
+  for (const KeyResult& finding : judgement.findings) check_evidence(by, history, finding);
 }
 
 Drawn draw_lock(int) {
@@ -169,7 +169,7 @@ TEST(OwnerMutex, NamesAllWhoHoldAtOnce) {
   });
   const Judgement judgement = check(model("owner-mutex"), history).value();
   ASSERT_EQ(judgement.status, Status::violated);
-  const Finding& finding = *judgement.decisive();
+  const KeyResult& finding = *judgement.decisive();
   EXPECT_THAT(finding.conflict, ::testing::ElementsAre(0, 1, 2));
   EXPECT_EQ(finding.explanation,
             "process 3, process 0 and process 1 hold the lock at the same time: each acquired it "
@@ -235,7 +235,7 @@ TEST(FencedMutex, ALateTokenCanContradictTheOnlyPossibleOrder) {
   history[5].token = 1;
   EXPECT_EQ(check(model("fenced-mutex"), history).value().status, Status::holds);
   history[5].token = 3;
-  const Finding finding = check(model("fenced-mutex"), history).value().findings.at(0);
+  const KeyResult finding = check(model("fenced-mutex"), history).value().findings.at(0);
   EXPECT_EQ(finding.status, Status::violated);
   EXPECT_THAT(finding.conflict, ::testing::ElementsAre(1u, 2u, 0u));
   EXPECT_THAT(finding.explanation, ::testing::HasSubstr("not with the result that it returned"));

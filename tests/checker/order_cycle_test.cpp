@@ -31,7 +31,7 @@ TEST(OrderCycle, OfTwoHoldsThatOverlapHasTwoSteps) {
       {event(0, OpType::invoke, "acquire"), granted(0, 0), event(1, OpType::invoke, "acquire"),
        granted(1, 0), event(0, OpType::invoke, "release"), event(0, OpType::ok, "release")});
   const Operations operations = operations_of(history).value();
-  const Finding finding = find_model("owner-mutex")->check(operations, {})->findings.front();
+  const KeyResult finding = find_model("owner-mutex")->check(operations, {})->findings.front();
   ASSERT_EQ(finding.cycle.size(), 2u);
   EXPECT_EQ(finding.cycle[0].after, finding.cycle[1].before);
   EXPECT_EQ(finding.cycle[1].after, finding.cycle[0].before);
@@ -43,7 +43,7 @@ TEST(OrderCycle, OfATokenThatFellNamesBothTokens) {
       {event(0, OpType::invoke, "acquire"), granted(0, 7), event(0, OpType::invoke, "release"),
        event(0, OpType::ok, "release"), event(1, OpType::invoke, "acquire"), granted(1, 2)});
   const Operations operations = operations_of(history).value();
-  const Finding finding = find_model("fenced-mutex")->check(operations, {})->findings.front();
+  const KeyResult finding = find_model("fenced-mutex")->check(operations, {})->findings.front();
   ASSERT_EQ(finding.cycle.size(), 2u);
   std::set<OrderKind> kinds;
   for (const OrderStep& step : finding.cycle) kinds.insert(step.kind);
@@ -151,7 +151,7 @@ TEST(OrderCycle, IsNotThereWhereAnOwnerContradictsItself) {
   const History history = history_of(
       {event(0, OpType::invoke, "acquire"), granted(0, 0), event(0, OpType::invoke, "acquire"),
        granted(0, 0), event(1, OpType::invoke, "release"), event(1, OpType::ok, "release")});
-  const Finding finding =
+  const KeyResult finding =
       find_model("owner-mutex")->check(operations_of(history).value(), {})->findings.front();
   EXPECT_EQ(finding.status, Status::violated);
   EXPECT_TRUE(finding.cycle.empty());

@@ -89,7 +89,8 @@ History any_history(const World& world, Owners owners, Choices& choices, bool& l
   return tests::history_of(std::move(history));
 }
 
-void follow(const World& world, const Model& model, const Operations& all, const Finding& finding) {
+void follow(const World& world, const Model& model, const Operations& all,
+            const KeyResult& finding) {
   if (finding.status == Status::holds) {
     ensure(verify_order(model, all, finding.key, finding.order, world.terms), "a witness");
   }
@@ -111,7 +112,7 @@ void judge(const World& world, const Model& model, const History& history, bool 
   const Judged judged = model.check(*read, terms);
   ensure(judged || !judged.error().text.empty(), "an error says what is wrong");
   if (!judged) return;
-  for (const Finding& finding : judged->findings) {
+  for (const KeyResult& finding : judged->findings) {
     if (compare || finding.status == Status::holds) follow(world, model, *read, finding);
   }
   terms.core = false;
@@ -121,7 +122,7 @@ void judge(const World& world, const Model& model, const History& history, bool 
   const Status searched = model.check(*read, terms)->status;
   const bool both = monitored != Status::unknown && searched != Status::unknown;
   ensure(!both || monitored == searched, "monitor and search agree");
-  for (const Finding& finding : judged->findings) {
+  for (const KeyResult& finding : judged->findings) {
     Operations own = *read;
     std::erase_if(own, [&](const Operation& one) { return one.key() != finding.key; });
     tests::Tally tally;

@@ -46,7 +46,7 @@ BUILD = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake/*", "tools/build/*
 SIMULATOR = [*BUILD, *directories("backends checker core env findings formats harness nemesis"),
              *directories("reports sim workloads data/lessons data/logs data/verdicts"),
              "data/defects.toml", *NO_READMES]
-PRODUCT = [*SIMULATOR, *directories("cli data examples include programs sdk"),
+PRODUCT = [*SIMULATOR, *directories("cli data engine examples include programs sdk"),
            "docs/*.schema.json", "tools/container/seccomp.json", "!data/findings.toml", *NO_READMES]
 PLAYGROUND = ["playground/*", *scripts("playground.sh"), *NO_READMES]
 DIGESTS = ["tests/CMakeLists.txt", "tests/digests/*", *scripts("thorough.sh")]
@@ -62,8 +62,9 @@ PAGES = ["bench/costs.md", "docs/lessons/*.md", "docs/other-tools.md", "docs/ref
 LIBRARIES = ["docs/bug-reports/*", "docs/libraries.md", *scripts("libraries.sh")]
 # What decides the table in docs/libraries.md. Source lines only add to its reports.
 # CMakeLists.txt has a similar list for --resume.
-LIBRARY_RESULTS = [*directories("backends checker core env findings harness nemesis programs sim"),
-                   *directories("workloads cli/assess cli/libraries data/libraries data/services"),
+LIBRARY_RESULTS = [*directories("backends checker core engine env findings harness nemesis"),
+                   *directories("programs sim workloads cli/assess cli/libraries data/libraries"),
+                   *directories("data/services"),
                    "formats/protocols/*", "reports/assess/library_*", "!harness/campaign/*",
                    "!harness/analysis/*_stack*", "!harness/analysis/thread_dumps.*", *NO_READMES]
 PACKAGES = [*PRODUCT, *PLAYGROUND, *directories("tests/packages tools/container tools/packaging"),
@@ -75,8 +76,8 @@ EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs formats p
               *directories("programs reports tests tools"), "README.md", "CHANGELOG.md",
               "CONTRIBUTING.md"]
 
-MODEL_LABELS = """core env sim nemesis workloads backends checker formats reports harness assess
-directed campaign fuzz redis_conformance help sdk"""
+MODEL_LABELS = """core env sim nemesis workloads backends checker formats findings reports harness
+assess directed campaign fuzz redis_conformance help sdk"""
 PROGRAM_LABELS = "programs events workers deployment cli libraries"
 CLUSTER_TESTS = "Clusters|Coordination|Kubernetes"
 ACCURACY_TESTS = "Accuracy"

@@ -24,15 +24,15 @@ constexpr int tries_alone = 3;
 
 }  // namespace
 
-Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds& bounds,
+Reduction::Reduction(const FailedTrial& failed, const LockType& type, const Bounds& bounds,
                      directed::Experiments& shared)
-    : finding_(finding),
+    : failed_(failed),
       type_(type),
       bounds_(bounds),
-      symptom_(finding.symptom),
-      scenario_(finding.run ? finding.run->outcome.scenario : finding.trial.scenario),
+      symptom_(failed.symptom),
+      scenario_(failed.run ? failed.run->outcome.scenario : failed.trial.scenario),
       runs_(shared, most_remembered_bytes, 1) {
-  if (finding.run) runs_.add(best_.emplace(finding.run->outcome));
+  if (failed.run) runs_.add(best_.emplace(failed.run->outcome));
 }
 
 Outcome Reduction::run(const Trial& trial) {
@@ -50,7 +50,7 @@ bool Reduction::keep(const Trial& trial) {
   if (CancellationScope::is_cancelled()) return false;
   Outcome made = run(trial);
   if (CancellationScope::is_cancelled()) return false;
-  std::optional<Symptom> symptom = classify(made, finding_.trial, type_);
+  std::optional<Symptom> symptom = classify(made, failed_.trial, type_);
   if (!symptom) return false;
   // A control run may have named a model's risk, which its trial does not show.
   if (!type_.is_program && symptom->kind == FindingKind::risk) symptom->id = symptom_.id;
@@ -72,8 +72,8 @@ bool Reduction::keep(Scenario scenario) {
 /// The first faults of a run repeat exactly without the later ones, so a binary search finds the
 /// one with which it begins to fail. That one is then tried in a run of its own.
 void Reduction::isolate_attempt() {
-  const TrialRun& whole = *finding_.run;
-  const Trial& trial = finding_.trial;
+  const TrialRun& whole = *failed_.run;
+  const Trial& trial = failed_.trial;
   const Record& record = whole.outcome.record;
   if (whole.attempts_of_faults.size() != record.faults.size() || trial.attempts.size() < 2) return;
   std::size_t passing = 0;
@@ -138,7 +138,7 @@ bool Reduction::shrink_load() {
   if (!directed || CancellationScope::is_cancelled()) return false;
   // It breaks the same invariant, even if it also shows two holders, which would name the finding.
   Outcome made = runs_.run_one(*directed);
-  const std::optional<Symptom> symptom = classify(made, finding_.trial, type_);
+  const std::optional<Symptom> symptom = classify(made, failed_.trial, type_);
   if (!symptom || symptom->kind != symptom_.kind) return false;
   if (symptom->property == symptom_.property) symptom_ = *symptom;
   scenario_ = *directed;
@@ -176,7 +176,7 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
 }
 
 void Reduction::shrink() {
-  if (finding_.run) {
+  if (failed_.run) {
     isolate_attempt();
     end_at_failure();
     // A directed run has its own controls, but only the busy ones can turn a risk into a bug.

@@ -15,7 +15,7 @@ namespace lockstep::assess {
 class Reduction {
  public:
   /// The findings of one test need many of the same controls, so they share their runs of programs.
-  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds,
+  Reduction(const FailedTrial& failed, const LockType& type, const Bounds& bounds,
             directed::Experiments& shared);
 
   void shrink();
@@ -41,7 +41,7 @@ class Reduction {
   bool shrink_load();
   std::vector<Scenario> smaller_scenarios() const;
 
-  const Finding& finding_;
+  const FailedTrial& failed_;
   const LockType& type_;
   const Bounds& bounds_;
   Symptom symptom_;

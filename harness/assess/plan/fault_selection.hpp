@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/assess/conditions.hpp"
+#include "findings/conditions.hpp"
 #include "harness/injection/cluster_faults.hpp"
 
 namespace lockstep::assess {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/outcome.hpp"
-#include "findings/finding.hpp"
+#include "findings/finding_kind.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
 #include "harness/assess/trial.hpp"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "harness/assess/conditions.hpp"
+#include "findings/conditions.hpp"
 
 namespace lockstep::assess {
 

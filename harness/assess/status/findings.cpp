@@ -162,7 +162,7 @@ SeenLocks locks_of_run(const Outcome& outcome, const std::optional<Symptom>& sym
   return seen;
 }
 
-bool is_better_example(const Trial& trial, const Symptom& symptom, const Finding& known) {
+bool is_better_example(const Trial& trial, const Symptom& symptom, const FailedTrial& known) {
   // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
   if (symptom.kind == known.symptom.kind &&
       trial.pauses_holder_for_rival() != known.trial.pauses_holder_for_rival())
@@ -285,25 +285,34 @@ void Findings::add_failure(const Trial& trial, const TrialResult& result) {
 void Findings::add_finding(const Trial& trial, const TrialResult& result) {
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
-  auto known = std::ranges::find_if(list, [&](const Finding& finding) {
+  auto known = std::ranges::find_if(list, [&](const FailedTrial& one) {
     const bool same_sort =
-        (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
-    return same_sort && finding.symptom.id == symptom.id;
+        (one.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
+    return same_sort && one.symptom.id == symptom.id;
   });
   const bool is_new = known == list.end();
   if (is_new) known = list.emplace(known);
-  if (is_new || result.complexity < known->complexity || is_better_example(trial, symptom, *known))
-    *known = {symptom, trial, result.run, known->runs, false, result.complexity};
-  ++known->runs;
+  Finding& finding = known->finding;
+  if (is_new || result.complexity < finding.complexity ||
+      is_better_example(trial, symptom, *known)) {
+    *known = {symptom,
+              trial,
+              result.run,
+              {.runs = finding.runs,
+               .seed = trial.scenario.seed,
+               .complexity = result.complexity,
+               .conditions = trial.conditions}};
+  }
+  ++finding.runs;
   has_bug_without_fault |= symptom.kind == FindingKind::bug && result.run && !trial.saved &&
                            result.run->outcome.record.faults.empty();
-  known->rejected_a_write |= result.rejected_a_write;
+  finding.rejected_a_write |= result.rejected_a_write;
 }
 
-void Findings::correct_blame(const Finding& finding, const Symptom& shrunk) {
-  if (!is_due_to_pause(finding.trial, shrunk)) return;
+void Findings::correct_blame(const FailedTrial& failed, const Symptom& shrunk) {
+  if (!is_due_to_pause(failed.trial, shrunk)) return;
   std::erase_if(failures, [&](const auto& failure) {
-    if (failure.second.id != finding.symptom.id) return false;
+    if (failure.second.id != failed.symptom.id) return false;
     std::erase_if(tested, [&](const Condition& one) {
       return one.summary == failure.first && !is_covered(one, tested_for_certain);
     });
@@ -312,7 +321,7 @@ void Findings::correct_blame(const Finding& finding, const Symptom& shrunk) {
   });
 }
 
-void Findings::blame_needed_faults(const Finding& bug, const Outcome& shrunk,
+void Findings::blame_needed_faults(const FailedTrial& bug, const Outcome& shrunk,
                                    const LockType& type) {
   const bool needs_no_fault = shrunk.record.faults.empty();
   const auto is_without_fault = [this](const std::string& summary) {
@@ -342,12 +351,12 @@ void Findings::blame_needed_faults(const Finding& bug, const Outcome& shrunk,
 
 bool Findings::has_bug() const {
   return std::ranges::any_of(
-      list, [](const Finding& finding) { return finding.symptom.kind == FindingKind::bug; });
+      list, [](const FailedTrial& one) { return one.symptom.kind == FindingKind::bug; });
 }
 
 bool Findings::has_bug_beyond_one_server() const {
-  return std::ranges::any_of(list, [](const Finding& finding) {
-    const Symptom& symptom = finding.symptom;
+  return std::ranges::any_of(list, [](const FailedTrial& one) {
+    const Symptom& symptom = one.symptom;
     return symptom.kind == FindingKind::bug && symptom.property != "servers-survive" &&
            symptom.property != "no-message-storm";
   });

@@ -55,17 +55,16 @@ struct TrialResult {
 /// The result has no `run`.
 TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& type);
 
-struct Finding {
+/// The best example of one symptom, before its investigation.
+struct FailedTrial {
   Symptom symptom;
   Trial trial;                            // the first that showed the worst damage
   std::shared_ptr<const TrialRun> run{};  // of that trial; null for a model
-  std::uint64_t runs = 0;                 // that showed this finding
-  bool rejected_a_write = false;          // in one of them
-  std::uint64_t complexity = 0;           // of its trial
+  Finding finding{};  // Shrinking decides its identifier and its kind, so it has none yet.
 };
 
 struct Findings {
-  std::vector<Finding> list;  // one for each identifier, in the order of discovery
+  std::vector<FailedTrial> list;  // one for each identifier, in the order of discovery
   std::uint64_t runs = 0;
   std::uint64_t unchecked_runs = 0;   // of `runs`
   std::uint64_t finished_trials = 0;  // of all shards, in the rounds that this one has finished
@@ -107,10 +106,10 @@ struct Findings {
   void add(const Trial& trial, const TrialResult& result);
   /// Shrinking may show that a run failed only by the pause that waits for a rival. Such runs
   /// neither blame the server's fault nor test it.
-  void correct_blame(const Finding& finding, const Symptom& shrunk);
+  void correct_blame(const FailedTrial& failed, const Symptom& shrunk);
   /// Call it for each bug of real programs. Only the faults of its shrunk run are to blame for it
   /// for certain, and it may be behind any risk.
-  void blame_needed_faults(const Finding& bug, const Outcome& shrunk, const LockType& type);
+  void blame_needed_faults(const FailedTrial& bug, const Outcome& shrunk, const LockType& type);
   bool has_bug() const;
   /// One server's abort or storm says nothing about the safety of its cluster.
   bool has_bug_beyond_one_server() const;

@@ -78,9 +78,10 @@ bool removes_data_of(const std::string& pattern, const Outcome& outcome) {
 
 }  // namespace
 
-std::set<std::string> shown_names_of(const RaceFinding& finding) {
+std::set<std::string> shown_names_of(const Finding& finding) {
   std::set<std::string> names;
-  for (const DataDifference& one : finding.differences | std::views::take(most_shown_differences))
+  for (const DataDifference& one :
+       finding.diagnosis.differences | std::views::take(most_shown_differences))
     names.insert(one.names.begin(), one.names.end());
   return names;
 }
@@ -192,7 +193,7 @@ class GroupTest::RaceTest {
   }
 
   bool has_bug() const {
-    return std::ranges::count(group_.findings_, RaceRank::broken_invariant, &RaceFinding::rank) > 0;
+    return std::ranges::count(group_.findings_, RaceRank::broken_invariant, race_rank_of) > 0;
   }
 
   void check(const std::vector<Outcome>& outcomes, const Outcome& serial) {
@@ -238,19 +239,19 @@ class GroupTest::RaceTest {
   bool is_known(const Comparison& found) {
     const RaceRank rank = rank_of(found);
     std::vector<std::string> shown;
-    for (const RaceFinding& one : group_.findings_)
+    for (const Finding& one : group_.findings_)
       std::ranges::copy(shown_names_of(one), std::back_inserter(shown));
     const auto is_shown = [&, filter = DataFilter(shown)](const DataDifference& one) {
       return !is_damage(one) ||
              std::ranges::all_of(one.names, std::bind_front(&DataFilter::accepts, &filter));
     };
     const auto known = std::ranges::find_if(
-        group_.findings_, [&](const RaceFinding& one) { return one.rank <= rank; });
+        group_.findings_, [&](const Finding& one) { return race_rank_of(one) <= rank; });
     if (known == group_.findings_.end() ||
         !std::ranges::all_of(found.differences | std::views::take(most_shown_differences),
                              is_shown))
       return false;
-    if (!known->saved) known->saved = race_.saved;
+    if (!known->race->saved) known->race->saved = race_.saved;
     result_.result = LedgerStatus::violated;
     return true;
   }
@@ -283,7 +284,7 @@ class GroupTest::RaceTest {
     if (CancellationScope::is_cancelled()) return;
     failed.kept_for = {"invariants"};
     test_cause(failed, fresh());
-    add({.name = {}, .rank = RaceRank::broken_invariant, .run = std::move(failed)});
+    add(RaceRank::broken_invariant, std::move(failed), {});
   }
 
   /// The fresh run is compared with fresh serial orders. It has other random numbers than the first
@@ -318,10 +319,7 @@ class GroupTest::RaceTest {
       return give_up_on(object + " differed from the serial orders in one run, but not in another");
     if (is_known(found)) return;
     add_window(failed, found, examined);
-    add({.name = {},
-         .rank = rank_of(found),
-         .run = std::move(failed),
-         .differences = found.differences});
+    add(rank_of(found), std::move(failed), found.differences);
   }
 
   void add_window(Outcome& failed, const Comparison& found, SerialOrders& examined) {
@@ -346,12 +344,16 @@ class GroupTest::RaceTest {
     failed.experiment = std::make_shared<const Experiment>(std::move(*experiment));
   }
 
-  void add(RaceFinding finding) {
-    finding.name = group_.group_.name;
-    finding.group = group_.group_.number;
-    finding.saved = race_.saved;
+  void add(RaceRank rank, Outcome failed, std::vector<DataDifference> differences) {
     result_.result = LedgerStatus::violated;
-    group_.findings_.push_back(std::move(finding));
+    group_.findings_.push_back(
+        {.id = std::string(not_serializable_risk),
+         .kind = rank == RaceRank::broken_invariant ? FindingKind::bug : FindingKind::risk,
+         .runs = 1,
+         .diagnosis = {.differences = std::move(differences)},
+         .seed = failed.scenario.seed,
+         .race = RaceFacts{group_.group_.name, rank, group_.group_.number, "", race_.saved},
+         .run = std::move(failed)});
     if (group_.on_finding) group_.on_finding(group_.findings_.back());
   }
 
@@ -369,8 +371,7 @@ class GroupTest::RaceTest {
 };
 
 LedgerEntry GroupTest::test(const Race& race, Experiments* batch) {
-  if (std::ranges::count(findings_, RaceRank::broken_invariant, &RaceFinding::rank) > 0 &&
-      !race.saved)
+  if (std::ranges::count(findings_, RaceRank::broken_invariant, race_rank_of) > 0 && !race.saved)
     return {LedgerStatus::violated};
   Race careful = race;
   if (batch != nullptr && !state_.recording.needs_fresh_run(race.scenario)) {
@@ -384,15 +385,16 @@ LedgerEntry GroupTest::test(const Race& race, Experiments* batch) {
   return RaceTest(*this, careful, state_.fresh).run().value_or(LedgerEntry());
 }
 
-std::vector<RaceFinding> GroupTest::take_findings() {
-  sort_stably_by(findings_, &RaceFinding::rank);
-  std::vector<RaceFinding> kept;
-  for (RaceFinding& finding : std::exchange(findings_, {})) {
-    if (kept.empty() || (finding.rank == RaceRank::damaged_data && kept[0].rank == finding.rank)) {
+std::vector<Finding> GroupTest::take_findings() {
+  sort_stably_by(findings_, race_rank_of);
+  std::vector<Finding> kept;
+  for (Finding& finding : std::exchange(findings_, {})) {
+    const RaceRank rank = race_rank_of(finding);
+    if (kept.empty() || (rank == RaceRank::damaged_data && race_rank_of(kept.front()) == rank)) {
       kept.push_back(std::move(finding));
       continue;
     }
-    if (!kept.front().saved) kept.front().saved = finding.saved;
+    if (!kept.front().race->saved) kept.front().race->saved = finding.race->saved;
   }
   return kept;
 }

@@ -7,24 +7,15 @@
 #include <string>
 #include <vector>
 
+#include "findings/finding.hpp"
 #include "findings/ledger.hpp"
-#include "findings/race_rank.hpp"
 #include "harness/directed/races/race_plan.hpp"
 #include "harness/directed/races/serial_orders.hpp"
 
 namespace lockstep::directed {
 
-struct RaceFinding {
-  std::string name;  // of its group
-  RaceRank rank{};
-  std::size_t group = 0;  // its number in the plan
-  Outcome run{};          // a fresh one with a trace, and with its experiment if there was time
-  std::vector<DataDifference> differences{};
-  std::optional<std::size_t> saved{};
-};
-
 /// The names of the differences that a report shows. See DataDifference::names.
-std::set<std::string> shown_names_of(const RaceFinding& finding);
+std::set<std::string> shown_names_of(const Finding& finding);
 
 /// What the groups of one batch have in common, and what they have shown.
 struct BatchState {
@@ -49,11 +40,11 @@ class GroupTest {
   /// results there, it uses fresh runs. A race that differs only in accepted data is excused.
   LedgerEntry test(const Race& race, Experiments* batch);
   /// Of the findings that are no damage, only the most serious one remains.
-  std::vector<RaceFinding> take_findings();
+  std::vector<Finding> take_findings();
   /// The accepted patterns that have hidden a difference.
   const std::set<std::string>& used_patterns() const { return used_patterns_; }
 
-  std::function<void(const RaceFinding&)> on_finding{};
+  std::function<void(const Finding&)> on_finding{};
 
  private:
   class RaceTest;
@@ -61,7 +52,7 @@ class GroupTest {
   const RaceGroup& group_;
   const DataFilter filter_;
   BatchState& state_;
-  std::vector<RaceFinding> findings_;
+  std::vector<Finding> findings_;
   std::set<std::string> used_patterns_;
 };
 

@@ -94,7 +94,7 @@ class RaceSearch {
         result.used_entries.insert(entry);
     }
     result.has_compared_data |= !result.findings.empty();
-    sort_stably_by(result.findings, &RaceFinding::rank);
+    sort_stably_by(result.findings, race_rank_of);
     result.was_cut_short = CancellationScope::is_cancelled();
     return result;
   }
@@ -236,11 +236,10 @@ class RaceSearch {
     for (const RaceGroup& group : batch) {
       DataFilter filter(patterns_for(options_.accepted, group.name));
       filter.ignore(recording.ignored);
-      tests.emplace_back(group, std::move(filter), state).on_finding =
-          [&](const RaceFinding& found) {
-            has_bug |= found.rank == RaceRank::broken_invariant;
-            if (options_.on_finding) options_.on_finding(found);
-          };
+      tests.emplace_back(group, std::move(filter), state).on_finding = [&](const Finding& found) {
+        has_bug |= found.kind == FindingKind::bug;
+        if (options_.on_finding) options_.on_finding(found);
+      };
     }
     const std::unique_ptr<Experiments> runs = fresh_.start_batch();
     if (runs) finish_one_time_work(recording, flows_, *runs);
@@ -275,9 +274,9 @@ class RaceSearch {
 
 }  // namespace
 
-std::string accepted_entry_of(const RaceFinding& finding) {
+std::string accepted_entry_of(const Finding& finding) {
   return fmt::format("{}{}{}", fmt::join(shown_names_of(finding), between_objects),
-                     before_race_name, finding.name);
+                     before_race_name, finding.race->requests);
 }
 
 std::string race_named_in(const std::string& entry) {

@@ -32,7 +32,7 @@ struct RaceOptions {
   std::function<Outcome(const Scenario&)> run_traced{};  // By default, findings have no trace.
   /// Several threads may call these two.
   std::function<void(const RaceProgress&)> on_progress{};
-  std::function<void(const RaceFinding&)> on_finding{};
+  std::function<void(const Finding&)> on_finding{};
 };
 
 /// Unless it was cut short, it does not depend on the number of threads.
@@ -53,14 +53,14 @@ struct RaceResult {
   std::map<std::string, bool> is_writer{};
   std::set<std::string> raced{};
   std::set<std::size_t> writing_loads{};  // the numbers of those that have succeeded and written
-  std::vector<RaceFinding> findings{};    // with the most serious first
+  std::vector<Finding> findings{};        // with the most serious first
   /// One for each saved scenario; nothing if another shard has it.
   std::vector<std::optional<Status>> saved{};
 };
 
 /// What accepts the differences that this finding shows, but no other, and no other race on the
 /// same data: "orders.total in POST /a with itself".
-std::string accepted_entry_of(const RaceFinding& finding);
+std::string accepted_entry_of(const Finding& finding);
 /// The name of the race in such an entry.
 std::string race_named_in(const std::string& entry);
 

@@ -5,10 +5,10 @@
 
 #include <numeric>
 
-#include "cli/assess/recorded/endpoint_report.hpp"
-#include "cli/assess/recorded/need_hints.hpp"
-#include "cli/assess/recorded/replay_check.hpp"
-#include "cli/assess/recorded/request_cases.hpp"
+#include "engine/recorded/endpoint_report.hpp"
+#include "engine/recorded/need_hints.hpp"
+#include "engine/recorded/replay_check.hpp"
+#include "engine/recorded/request_cases.hpp"
 #include "programs/deployment/recorded/shared_objects.hpp"
 
 namespace lockstep {

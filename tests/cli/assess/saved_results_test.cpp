@@ -1,16 +1,16 @@
 // The decisions about saved findings that need no program: which are the target's, whether the
 // project has changed, and what the ledger says.
-#include "cli/assess/saved_results.hpp"
+#include "engine/saved/saved_results.hpp"
 
-#include "cli/assess/program_command.hpp"
-#include "cli/assess/project_files.hpp"
-#include "reports/assess/ledger_gaps.hpp"
+#include "engine/saved/program_command.hpp"
+#include "engine/saved/project_files.hpp"
+#include "findings/ledger_gaps.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
 namespace {
 
-using SavedAs = reports::SavedFindingResult::Result;
+using SavedAs = SavedFindingResult::Result;
 
 class SavedLedger : public testing::Test {
  protected:
@@ -26,7 +26,7 @@ class SavedLedger : public testing::Test {
   }
 
   TestJob job{.request = {}, .options = {}};
-  reports::TestReport report{};
+  TestReport report{};
 };
 
 TEST_F(SavedLedger, HoldsOnlyIfItPassesAfterAChange) {
@@ -37,7 +37,7 @@ TEST_F(SavedLedger, HoldsOnlyIfItPassesAfterAChange) {
   EXPECT_EQ(status_after(SavedAs::missed), LedgerStatus::not_tested);
   EXPECT_EQ(status_after(SavedAs::passes), LedgerStatus::not_tested);
   EXPECT_EQ(report.saved.at(0).result, SavedAs::not_tried);
-  EXPECT_FALSE(reports::gaps_of(report.ledger).at(0).remedy.empty());
+  EXPECT_FALSE(gaps_of(report.ledger).at(0).remedy.empty());
 }
 
 TEST_F(SavedLedger, IsNotTestedWithoutAResult) {
@@ -61,7 +61,7 @@ TEST_F(SavedLedger, BelongsToExactlyOneShardEvenIfItsRunWasNotMade) {
     report = {};
     report_saved_runs(job, {assess::SavedResult()}, true, report);
     settle_saved_findings(job, report);
-    EXPECT_EQ(reports::gaps_of(report.ledger).size(), index == 0 ? 1u : 0u);
+    EXPECT_EQ(gaps_of(report.ledger).size(), index == 0 ? 1u : 0u);
   }
 }
 
@@ -70,7 +70,7 @@ TEST_F(SavedLedger, ForbidsTheMergesPassIfNoShardHasTriedARace) {
   job.shard = {0, 2};
   EXPECT_EQ(status_after(std::nullopt), std::nullopt);
   const std::vector<std::string> left = races_of_other_shards(job, report);
-  reports::TestReport merged{.subject = "job", .saved = {{"findings/pause", SavedAs::passes}}};
+  TestReport merged{.subject = "job", .saved = {{"findings/pause", SavedAs::passes}}};
   expect_saved_races(left, merged);
   EXPECT_EQ(status_of(merged), TestStatus::pass);
   merged.saved.clear();

@@ -1,8 +1,8 @@
 // A fault's name hits the same nodes in every command as it does in `lockstep test`.
 #include <set>
 
-#include "cli/assess/test_job.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "engine/test/test_job.hpp"
 #include "harness/search/exhaust.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "tests/cli/driver.hpp"

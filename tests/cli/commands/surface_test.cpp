@@ -3,9 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/assess/acceptance.hpp"
 #include "cli/grammar/command.hpp"
-#include "harness/assess/conditions.hpp"
+#include "engine/test/acceptance.hpp"
+#include "findings/conditions.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

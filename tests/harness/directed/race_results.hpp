@@ -21,8 +21,8 @@ inline RaceResult compare(tests::FakeHandler handler, std::vector<std::string> a
 
 inline std::vector<std::string> differing_objects(const RaceResult& result) {
   std::vector<std::string> objects;
-  for (const RaceFinding& finding : result.findings) {
-    for (const DataDifference& one : finding.differences) objects.push_back(one.object);
+  for (const Finding& finding : result.findings) {
+    for (const DataDifference& one : finding.diagnosis.differences) objects.push_back(one.object);
   }
   return objects;
 }

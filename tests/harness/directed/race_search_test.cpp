@@ -34,8 +34,8 @@ int has_race_behind_many_statements(FakeRequest& request) {
 TEST(RaceSearch, ALostUpdateDiffersFromBothOrders) {
   const RaceResult result = compare(loses_updates);
   ASSERT_THAT(differing_objects(result), ElementsAre("sum"));
-  EXPECT_EQ(result.findings[0].differences[0].expected, "(value = 2)");
-  EXPECT_EQ(result.findings[0].differences[0].actual, "(value = 1)");
+  EXPECT_EQ(result.findings[0].diagnosis.differences[0].expected, "(value = 2)");
+  EXPECT_EQ(result.findings[0].diagnosis.differences[0].actual, "(value = 1)");
   const Order order = order_in(result.findings[0].run.scenario);
   EXPECT_EQ(order.units.size(), 2U);
   EXPECT_EQ(order.stop.name, tests::stop_before("SET sum"));
@@ -250,7 +250,7 @@ TEST(RaceSearch, DamagedDataComesBeforeErrorsAndThoseBeforeResponses) {
   });
   app.loads = 3;
   std::vector<RaceRank> ranks;
-  std::ranges::transform(compare(app).findings, std::back_inserter(ranks), &RaceFinding::rank);
+  std::ranges::transform(compare(app).findings, std::back_inserter(ranks), race_rank_of);
   EXPECT_THAT(ranks, ElementsAre(RaceRank::damaged_data, RaceRank::error, RaceRank::minor));
 }
 
@@ -304,7 +304,7 @@ TEST(RaceSearch, AnInvariantMakesTheDifferenceABugUnlessASerialOrderBreaksItToo)
   };
   const RaceResult result = compare(app, {.compares_data = false});
   ASSERT_EQ(result.findings.size(), 1U);
-  EXPECT_EQ(result.findings[0].rank, RaceRank::broken_invariant);
+  EXPECT_EQ(result.findings[0].race->rank, RaceRank::broken_invariant);
   EXPECT_TRUE(result.findings[0].run.experiment);
   app.invariant = [](tests::FakeData data, std::int64_t) { return data["sum"] == 16; };
   EXPECT_THAT(compare(app, {.compares_data = false}).findings, IsEmpty());
@@ -315,8 +315,7 @@ TEST(RaceSearch, ACancelledSearchKeepsItsFindings) {
   app.loads = app.requests = 9;
   bool has_found = false;
   const CancellationScope scope([&] { return has_found; });
-  const RaceResult result =
-      compare(app, {.on_finding = [&](const RaceFinding&) { has_found = true; }});
+  const RaceResult result = compare(app, {.on_finding = [&](const Finding&) { has_found = true; }});
   EXPECT_TRUE(result.was_cut_short);
   EXPECT_THAT(entries_of(result), ElementsAre("kkk in POST /3 with itself"));
   EXPECT_LT(result.tested_races, result.planned_races);

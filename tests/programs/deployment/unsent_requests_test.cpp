@@ -3,14 +3,14 @@
 
 #include <gmock/gmock.h>
 
-#include "cli/assess/recorded/recording_gaps.hpp"
+#include "engine/recorded/recording_gaps.hpp"
+#include "findings/ledger_gaps.hpp"
 #include "formats/text/gzip.hpp"
 #include "formats/text/unicode.hpp"
 #include "formats/wording/plain.hpp"
 #include "programs/deployment/load/content_coding.hpp"
 #include "programs/deployment/load/cookie_jar.hpp"
 #include "programs/deployment/text.hpp"
-#include "reports/assess/ledger_gaps.hpp"
 #include "tests/programs/deployment/har_entries.hpp"
 
 namespace lockstep::deployment {
@@ -171,7 +171,7 @@ class UnsentLedger : public testing::Test {
     deployment_.loads.front().source->skipped = skipped;
     RecordingNotes notes;
     note_unsent_requests(unsent_, deployment_, 0, notes);
-    return reports::gaps_of(notes.ledger);
+    return gaps_of(notes.ledger);
   }
 
   Deployment deployment_{.directory = "/", .loads = {{.source = RecordingSource{"visit.har"}}}};

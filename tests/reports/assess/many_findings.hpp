@@ -3,7 +3,7 @@
 
 #include <fmt/core.h>
 
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep::reports {
 

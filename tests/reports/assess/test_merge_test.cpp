@@ -1,5 +1,6 @@
 // The status of merged shards, whose results have been through test.json.
-#include "reports/assess/test_merge.hpp"
+#include "findings/test_merge.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,13 +1,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "reports/assess/test_report.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 TEST(TextOfATest, ALongHeadlineKeepsTheNameOfItsTarget) {
-  const TestFinding bug{
+  const Finding bug{
       .id = "data-damage", .kind = FindingKind::bug, .diagnosis = {.result = std::string(75, 'x')}};
   EXPECT_THAT(test_text({.subject = "shop.toml", .findings = {bug}}, {}),
               testing::StartsWith("BUG  shop.toml:"));
@@ -18,9 +18,9 @@ TEST(TextOfATest, ALongHeadlineKeepsTheNameOfItsTarget) {
 }
 
 TEST(TextOfATest, ARiskWithoutKnownDifferencesNamesTheFailedInvariant) {
-  const TestFinding risk{.id = "pause",
-                         .kind = FindingKind::risk,
-                         .diagnosis = {.result = "\"no debt\" failed", .property = "invariants"}};
+  const Finding risk{.id = "pause",
+                     .kind = FindingKind::risk,
+                     .diagnosis = {.result = "\"no debt\" failed", .property = "invariants"}};
   EXPECT_THAT(test_text({.subject = "shop.toml", .findings = {risk}}, {}),
               testing::HasSubstr("\nData   \"no debt\" failed\n"));
 }

@@ -1,0 +1,236 @@
+#include "engine/recorded/load_recording.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <ranges>
+
+#include "core/cancellation.hpp"
+#include "core/program_settings.hpp"
+#include "engine/recorded/recording_gaps.hpp"
+#include "engine/recorded/request_choice.hpp"
+#include "formats/wording/plain.hpp"
+#include "harness/assess/experiments/director.hpp"
+#include "harness/run.hpp"
+#include "programs/deployment/config/openapi.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/recorded/entered_values.hpp"
+#include "programs/deployment/recorded/recorded_loads.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep {
+namespace {
+
+using deployment::Deployment;
+using deployment::RecordedRequests;
+
+/// The end of the load ends such a run.
+constexpr Duration time_for_recording = 1h;
+constexpr Duration least_time_for_request = 50ms;
+
+std::shared_ptr<const Deployment> deployment_with_recordings(const Scenario& scenario) {
+  if (!runs_deployment(scenario)) return nullptr;
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto is_recording = [](const deployment::Load& load) { return load.source.has_value(); };
+  return loaded && std::ranges::any_of((*loaded)->loads, is_recording) ? *loaded : nullptr;
+}
+
+std::string recorded_in(const Scenario& scenario) {
+  return deployment::source_of(scenario.lock_settings).recorded;
+}
+
+class RecordingPreparation {
+ public:
+  RecordingPreparation(TestJob& job, const Deployment& deployment, TestProgress& progress)
+      : job_(job),
+        notes_(job.recording),
+        deployment_(deployment),
+        progress_(progress),
+        all_(deployment::recorded_requests_of(deployment)) {}
+
+  deployment::RecordedLoads prepare() {
+    for (std::size_t i = 0; i < deployment_.loads.size(); ++i) {
+      const std::optional<deployment::RecordingSource>& source = deployment_.loads[i].source;
+      if (source && source->tests.empty()) note_size(i, source->har, " " + source->summary);
+      if (source) note_unsent_requests(source->unsent, deployment_, i, notes_);
+      if (source && !source->tests.empty()) run_tests(i);
+    }
+    if (all_.empty() || CancellationScope::is_cancelled()) return {};
+    const TestProgress::Phase phase(progress_,
+                                    "replaying " + counted(all_.size(), "recorded request"));
+    if (!busy_) busy_ = run_with(recorded_setting, deployment::recorded_text({all_, true}));
+    if (!has_started(*busy_)) {
+      note_unreplayed(all_, deployment_, notes_);
+      return {};
+    }
+    busy_->scenario.lock_settings.put(only_loads_setting, std::string(all_loads));
+    directed::FreshRuns fresh = assess::fresh_runs(job_.bounds);
+    directed::Replay replay(*busy_, fresh);
+    RecordedRequests chosen = chosen_requests(all_, deployment_, replay, progress_, notes_);
+    if (!replay.obstacle.empty())
+      add_gap("the recorded requests could not be replayed",
+              "Fix this problem: " + without_entered_values(replay.obstacle, deployment_) + ".");
+    notes_.lines.push_back(fmt::format(
+        "{} to {} are raced, after {} that only prepare their data",
+        counted(static_cast<std::uint64_t>(
+                    std::ranges::count(chosen, true, &deployment::RecordedRequest::is_raced)),
+                "request"),
+        counted(static_cast<std::uint64_t>(std::ranges::count(std::views::values(notes_.endpoints),
+                                                              EndpointStatus::not_raced)),
+                "endpoint"),
+        std::ranges::count(chosen, false, &deployment::RecordedRequest::is_raced)));
+    return {std::move(chosen), deployment_.invariants.empty() && !replay.has_seen_lock};
+  }
+
+ private:
+  Outcome run_with(std::string_view setting, const std::string& value) const {
+    Scenario scenario = directed::fault_free(job_.options.base);
+    scenario.duration = time_for_recording;
+    scenario.lock_settings.put(setting, value);
+    scenario.lock_settings.put(ensure_rivals_setting, true);
+    scenario.lock_settings.put(all_waiters_setting, true);
+    return run(scenario,
+               {.judge = false, .event_limit = job_.bounds.events, .check_cpu_time = false});
+  }
+
+  /// If the programs do not start, the test's own first run says why.
+  static bool has_started(const Outcome& outcome) {
+    return outcome.record.events && !outcome.record.application.requests.empty();
+  }
+
+  void add_gap(std::string text, std::string remedy) {
+    notes_.gaps.push_back(
+        {GapKind::failed_load, std::move(text), std::move(remedy), GapEffect::forbids_pass});
+  }
+
+  void note_size(std::size_t load, const std::string& name, const std::string& rest) {
+    const auto count = std::ranges::count_if(all_, [&](const deployment::RecordedRequest& one) {
+      return one.recording == load + 1 && one.is_http();
+    });
+    notes_.lines.push_back(
+        fmt::format("{}: {}{}", name, counted(static_cast<std::uint64_t>(count), "request"), rest));
+  }
+
+  void run_tests(std::size_t load) {
+    const TestProgress::Phase phase(progress_, "running the tests");
+    Outcome outcome = run_with(only_loads_setting, std::to_string(load + 1));
+    if (!has_started(outcome)) return;
+    const LoadEvidence& tests = outcome.record.events->loads.at(load);
+    const deployment::RecordedLoads recorded =
+        deployment::parse_recorded(tests.recorded).value_or(deployment::RecordedLoads());
+    const RecordedRequests& requests = recorded.requests;
+    note_unsent_requests(recorded.unsent, deployment_, load, notes_);
+    const bool has_ended =
+        tests.first_reply.starts_with("exited") || tests.first_reply.starts_with("was killed");
+    const bool was_simulated =
+        outcome.gave_up.empty() || outcome.gave_up_because == GiveUpReason::nothing_to_check;
+    const std::string ending = has_ended       ? tests.first_reply
+                               : was_simulated ? "did not exit (is the runner in watch mode?)"
+                                               : "could not be simulated: " + outcome.gave_up;
+    const std::size_t first = deployment_.loads.size() + 1 + all_.size() -
+                              deployment::recorded_requests_of(deployment_).size();
+    std::ranges::move(deployment::renumbered(requests, first), std::back_inserter(all_));
+    note_size(load, tests.name, ", and it " + ending);
+    if (std::ranges::none_of(requests, &deployment::RecordedRequest::is_http)) {
+      return add_gap(
+          fmt::format("the tests sent no HTTP request to {}", tests.group),
+          fmt::format(
+              "Their command {}. They must send their requests to http://localhost:{}, and not "
+              "call the application within their own process.",
+              ending, deployment_.find(tests.group)->ready.port));
+    }
+    if (!has_ended) add_gap("the tests did not run to their end", fmt::format("They {}.", ending));
+    if (!tests.has_succeeded) {
+      notes_.failed_tests.insert(load + 1);
+      notes_.warnings.push_back(
+          fmt::format("the tests failed, and their requests are raced anyway. {}",
+                      tests.failures.empty() ? "Their command " + ending
+                                             : fmt::to_string(fmt::join(tests.failures, "; "))));
+    }
+    busy_ = std::move(outcome);
+  }
+
+  const TestJob& job_;
+  RecordingNotes& notes_;
+  const Deployment& deployment_;
+  TestProgress& progress_;
+  RecordedRequests all_;
+  std::optional<Outcome> busy_;
+};
+
+/// Under faults, each sender should get through its requests twice.
+Duration time_for_two_turns(const RecordedRequests& requests, const Deployment& deployment) {
+  Duration time{};
+  for (const deployment::RecordedRequest& request : requests)
+    time += 2 * (deployment.loads[request.recording - 1].interval + least_time_for_request);
+  return std::chrono::ceil<std::chrono::seconds>(time);
+}
+
+}  // namespace
+
+Checked<void> check_recording_files(const TestJob& job) {
+  const Scenario& base = job.options.base;
+  if (!runs_deployment(base) || job.has_only_saved_runs) return {};
+  const auto loaded = deployment::deployment_of(base.lock_settings);
+  if (!loaded) return {};
+  for (const deployment::Load& load : (*loaded)->loads) {
+    if (!load.source || !load.source->error || !recorded_in(base).empty()) continue;
+    const std::filesystem::path file =
+        std::filesystem::path((*loaded)->directory) / load.source->har;
+    return bad_file(std::filesystem::proximate(file), {}, *load.source->error);
+  }
+  if ((*loaded)->openapi.empty()) return {};
+  const auto operations = deployment::read_openapi((*loaded)->openapi);
+  if (!operations)
+    return bad_file(std::filesystem::proximate((*loaded)->openapi), {}, operations.error());
+  return {};
+}
+
+TestJob with_recorded_loads(TestJob job, TestProgress& progress,
+                            std::function<bool()> should_stop) {
+  Scenario& base = job.options.base;
+  if (!runs_deployment(base) || !recorded_in(base).empty()) return job;
+  for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
+    for (const SavedRunOfTest& saved : job.*list) {
+      note_missing_values(saved.path, saved.trial.scenario, job.recording);
+      if (job.has_only_saved_runs)
+        base.lock_settings.put(recorded_setting, recorded_in(saved.trial.scenario));
+    }
+  }
+  const std::shared_ptr<const Deployment> deployment = deployment_with_recordings(base);
+  if (!deployment) return job;
+  if (!recorded_in(base).empty()) {
+    for (const std::string& warning : deployment->warnings)
+      deployment::add_once(job.warnings, warning);
+    return job;
+  }
+  const CancellationScope scope(std::move(should_stop));
+  const deployment::RecordedLoads loads =
+      job.has_only_saved_runs ? deployment::RecordedLoads()
+                              : RecordingPreparation(job, *deployment, progress).prepare();
+  if (CancellationScope::is_cancelled()) {
+    job.recording = {.gaps = {{GapKind::out_of_time, "the test ended while it recorded its load",
+                               "Give it more time, or record fewer tests."}}};
+  }
+  base.lock_settings.put(recorded_setting, deployment::recorded_text(sealed(loads, *deployment)));
+  if (!deployment->duration && !job.request.scenario.duration)
+    base.duration = std::max(base.duration, time_for_two_turns(loads.requests, *deployment));
+  return job;
+}
+
+Scenario with_needed_requests(Scenario scenario) {
+  const Order order = order_in(scenario);
+  if (order.units.empty() || recorded_in(scenario).empty()) return scenario;
+  Result<deployment::RecordedLoads> loads = deployment::parse_recorded(recorded_in(scenario));
+  if (!loads) return scenario;
+  const auto is_unused = [&](std::size_t load) {
+    return std::ranges::count(order.units, load, &OrderedUnit::load) == 0;
+  };
+  std::erase_if(loads->requests, [&](const auto& request) { return is_unused(request.number); });
+  for (deployment::RecordedRequest& request : loads->requests)
+    std::erase_if(request.needs, is_unused);
+  scenario.lock_settings.put(recorded_setting, deployment::recorded_text(*loads));
+  return scenario;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,20 @@
+#pragma once
+// Prepares the loads of a test that are HAR files or a team's tests.
+
+#include <functional>
+
+#include "engine/test/test_job.hpp"
+#include "engine/test/test_progress.hpp"
+
+namespace lockstep {
+
+/// Refuses a HAR file or an OpenAPI file that the job needs and that cannot be read.
+Checked<void> check_recording_files(const TestJob& job);
+
+/// Runs the tests, replays the recordings, and sets recorded_setting and TestJob::recording.
+TestJob with_recorded_loads(TestJob job, TestProgress& progress, std::function<bool()> should_stop);
+
+/// A directed run keeps only the recorded requests that it sends.
+Scenario with_needed_requests(Scenario scenario);
+
+}  // namespace lockstep

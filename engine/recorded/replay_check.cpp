@@ -1,0 +1,118 @@
+#include "engine/recorded/replay_check.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "formats/text/unicode.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep {
+namespace {
+
+using deployment::RecordedRequest;
+using directed::ReplayedRequest;
+using directed::ResponseRole;
+using DifferenceKind = ReplayDifference::Kind;
+
+/// A refusal that becomes a success hides the limit that the recording had reached, unless it was
+/// an outage or only read.
+bool has_recorded_status(const RecordedRequest& request, const directed::UnitSummary& summary) {
+  if (request.status < 400) return summary.has_succeeded;
+  const bool was_outage = request.status >= 500 || request.status == 429;
+  return summary.status == std::to_string(request.status) ||
+         (summary.has_succeeded && (was_outage || request.is_safe()));
+}
+
+std::string other_status_text(const RecordedRequest& request, const std::string& status) {
+  if (status == std::to_string(request.status)) return "another redirect";
+  const std::string got = status.empty() ? "no response" : status;
+  return request.status == 0 ? got : fmt::format("{} instead of {}", got, request.status);
+}
+
+bool has_response(const ReplayedRequest& replayed, const RecordedRequest& request) {
+  const ResponseRole role = request.is_safe()             ? ResponseRole::page
+                            : replayed.has_changed_data() ? ResponseRole::after_change
+                                                          : ResponseRole::without_change;
+  return directed::is_like_recorded(replayed.response,
+                                    {request.response->begin(), request.response->end()}, role);
+}
+
+/// A recording has the type of a download or a page even if it lacks the content.
+bool has_type_of_error(const RecordedRequest& request, const ReplayedRequest& replayed) {
+  if (request.media_type.empty()) return false;
+  const std::string type = ascii_upper(replayed.media_type);
+  return std::ranges::any_of(std::array{"HTML", "JSON", "TEXT/PLAIN"}, [&](const char* part) {
+    return deployment::has_part(type, part) &&
+           !deployment::has_part(ascii_upper(request.media_type), part);
+  });
+}
+
+/// The distinct successful responses to each GET request.
+using RecordedPages = std::map<std::string, std::vector<const RecordedRequest*>>;
+
+RecordedPages recorded_pages_of(const deployment::RecordedRequests& requests) {
+  constexpr std::size_t most_pages_of_target = 8;
+  RecordedPages pages;
+  for (const RecordedRequest& request : requests) {
+    if (request.method != "GET" || request.status >= 400 || !request.response) continue;
+    std::vector<const RecordedRequest*>& known = pages[request.target];
+    const auto is_same = [&](const auto* other) { return other->response == request.response; };
+    if (known.size() < most_pages_of_target && std::ranges::none_of(known, is_same))
+      known.push_back(&request);
+  }
+  return pages;
+}
+
+ReplayDifference difference_of(const RecordedRequest& request, const ReplayedRequest& replayed,
+                               const RecordedPages& pages) {
+  const std::string& status = replayed.summary.status;
+  if (!has_recorded_status(request, replayed.summary))
+    return {DifferenceKind::status, other_status_text(request, status)};
+  const bool is_other_outcome = request.status >= 400 && status != std::to_string(request.status);
+  // A proxy may have written the page of an error.
+  const bool may_be_of_proxy =
+      request.status >= 500 || (request.status >= 400 && request.is_safe());
+  if (!request.is_http() || is_other_outcome || may_be_of_proxy) return {};
+  if (!request.response) {
+    if (request.status != 0 && has_type_of_error(request, replayed))
+      return {DifferenceKind::status, "another type of content with the same status"};
+    const bool may_hide_error = !request.is_safe() && request.status < 400 &&
+                                !replayed.has_changed_data() && !replayed.response.terms.empty();
+    if (!may_hide_error) return {};
+    return {DifferenceKind::unrecorded, "a response that the recording lacks, and changed nothing"};
+  }
+  if (has_response(replayed, request)) return {};
+  // A client that polls gets the same responses in a replay, but not at the same polls.
+  const auto polls = pages.find(request.target);
+  if (request.method == "GET" && polls != pages.end() &&
+      std::ranges::any_of(polls->second,
+                          [&](const auto* other) { return has_response(replayed, *other); }))
+    return {};
+  return {DifferenceKind::response,
+          request.status / 100 == 3 ? "another redirect" : "another response with the same status"};
+}
+
+}  // namespace
+
+std::vector<ReplayDifference> differences_of(const deployment::RecordedRequests& requests,
+                                             const std::vector<ReplayedRequest>& replayed) {
+  const RecordedPages pages = recorded_pages_of(requests);
+  std::vector<ReplayDifference> differences;
+  for (std::size_t i = 0; i < replayed.size(); ++i)
+    differences.push_back(difference_of(requests[i], replayed[i], pages));
+  return differences;
+}
+
+Gap obstacle_of(const ReplayDifference& difference) {
+  const char* const advice =
+      difference.kind == DifferenceKind::unrecorded
+          ? "Record until every response has arrived, and export with the content."
+          : "Record from the prepared data, begin before the login, and export with the cookies "
+            "and the content. The load's `headers` can replace an expired token.";
+  return {GapKind::untested_request, "the replay got " + difference.text, advice};
+}
+
+}  // namespace lockstep

@@ -1,0 +1,68 @@
+#include "findings/finding.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <set>
+#include <tuple>
+
+#include "core/sorting.hpp"
+#include "findings/fault_table.hpp"
+
+namespace lockstep {
+
+bool is_open(const Finding& finding) {
+  return finding.kind != FindingKind::note && !finding.accepted;
+}
+
+bool lacks_margin(const Finding& finding) {
+  return finding.margin && finding.margin->lease == 0s && finding.margin->safe < finding.relied_on;
+}
+
+std::vector<std::size_t> order_of(const std::vector<Finding>& findings, bool is_cluster) {
+  std::vector<std::size_t> order(findings.size());
+  std::iota(order.begin(), order.end(), 0);
+  sort_stably_by(order, [&](std::size_t index) {
+    const Finding& one = findings[index];
+    const bool is_bug = one.kind == FindingKind::bug;
+    // The first bug names the result, so it is the simplest, and of those one that damages data.
+    // Whoever tests a cluster asks about its failover first.
+    return std::tuple(one.kind, one.accepted, !lacks_margin(one), one.complexity,
+                      is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
+                      one.id != not_serializable_risk,
+                      !is_cluster || one.id != name_of(FaultId::failover),
+                      std::ranges::find(fault_table, one.id, &FaultType::name),
+                      one.margin ? one.margin->safe : INT64_MAX,
+                      one.race ? std::pair(one.race->rank, one.race->position)
+                               : std::pair(RaceRank(), std::uint64_t{0}));
+  });
+  const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
+  // The search for races runs only if the faults show no bug, which another shard cannot know.
+  const bool has_bug_of_trial = std::ranges::any_of(
+      findings, [](const Finding& one) { return one.kind == FindingKind::bug && !one.race; });
+  std::set<std::string> seen;
+  std::vector<std::size_t> kept;
+  for (const std::size_t index : order) {
+    const Finding& one = findings[index];
+    if ((!has_bug || one.kind == FindingKind::bug) &&
+        (one.race ? !has_bug_of_trial : seen.insert(one.id).second))
+      kept.push_back(index);
+  }
+  return kept;
+}
+
+void name_findings(std::vector<Finding>& findings) {
+  std::map<std::string, int> counts;
+  for (Finding& finding : findings) {
+    const int number = ++counts[finding.id];
+    finding.name = number == 1 ? finding.id : fmt::format("{}-{}", finding.id, number);
+  }
+}
+
+const std::string& name_of(const Finding& finding) {
+  return finding.name.empty() ? finding.id : finding.name;
+}
+
+}  // namespace lockstep
