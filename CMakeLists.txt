@@ -69,6 +69,10 @@ find_library(NGHTTP2_LIBRARY nghttp2 REQUIRED)
 find_library(BROTLI_DECODER_LIBRARY brotlidec REQUIRED)
 find_library(BROTLI_ENCODER_LIBRARY brotlienc REQUIRED)
 find_library(ZSTD_LIBRARY zstd REQUIRED)
+find_library(IOSTREAMS_LIBRARY boost_iostreams REQUIRED)
+find_library(CCTZ_LIBRARY cctz REQUIRED)
+find_library(PSL_LIBRARY psl REQUIRED)
+find_library(SQLITECPP_LIBRARY SQLiteCpp REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
@@ -85,7 +89,7 @@ target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE
   ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY}
-  ${PG_QUERY_LIBRARY} ${NGHTTP2_LIBRARY} ${BSON_LIBRARY})
+  ${PG_QUERY_LIBRARY} ${NGHTTP2_LIBRARY} ${BSON_LIBRARY} ${IOSTREAMS_LIBRARY} ${CCTZ_LIBRARY})
 target_include_directories(lockstep_formats SYSTEM PRIVATE ${BSON_INCLUDE_DIR})
 lockstep_uses_headers(lockstep_formats Boost::headers nlohmann_json::nlohmann_json
   tomlplusplus::tomlplusplus)
@@ -106,7 +110,7 @@ lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplu
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_embed(lockstep_harness node_hook_embedded lockstep::node_hook harness/analysis/*.mjs)
 lockstep_embed(lockstep_harness defects_embedded lockstep::catalog data/defects.toml)
-lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
+lockstep_library(harness/campaign DEPENDS lockstep::core ${SQLITECPP_LIBRARY} SQLite::SQLite3)
 
 lockstep_library(programs EXCEPT arch deployment events locks workers
   DEPENDS lockstep::core lockstep::sim)
@@ -135,7 +139,7 @@ lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus
   nlohmann_json::nlohmann_json)
 target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES} SQLite::SQLite3 ZLIB::ZLIB
-  ${BROTLI_DECODER_LIBRARY} ${BROTLI_ENCODER_LIBRARY} ${ZSTD_LIBRARY})
+  ${BROTLI_DECODER_LIBRARY} ${BROTLI_ENCODER_LIBRARY} ${ZSTD_LIBRARY} ${PSL_LIBRARY})
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
   data/services/*.py)
 

@@ -46,7 +46,7 @@ else()
 endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME lockstep-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
-  "lockstep (= ${of_version}), libexpected-dev, libfmt-dev, libcereal-dev, libprotobuf-dev, protobuf-compiler, zlib1g-dev, liblua5.1-0-dev, libpugixml-dev, libsimdjson-dev, libuchardet-dev, libutf8proc-dev, libpg-query-dev, libnghttp2-dev, libbson-dev")
+  "lockstep (= ${of_version}), libexpected-dev, libfmt-dev, libcereal-dev, libprotobuf-dev, protobuf-compiler, zlib1g-dev, liblua5.1-0-dev, libpugixml-dev, libsimdjson-dev, libuchardet-dev, libutf8proc-dev, libpg-query-dev, libnghttp2-dev, libbson-dev, libboost-iostreams-dev, libcctz-dev")
 set(CPACK_DEBIAN_RUNTIME_PACKAGE_SUGGESTS "skopeo, umoci")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "g++, cmake, ninja-build, libgtest-dev")
 include(CPack)

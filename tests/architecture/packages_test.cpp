@@ -46,6 +46,7 @@ TEST(Packages, DevInstallsTheseLibraries) {
   expected.insert("libnghttp2-dev");
   expected.insert("libbson-dev");
   expected.insert({"libbrotli-dev", "libzstd-dev"});
+  expected.insert({"libboost-iostreams-dev", "libcctz-dev", "libpsl-dev", "libsqlitecpp-dev"});
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

@@ -15,8 +15,9 @@ libtomlplusplus-dev  | program | TOML: scenarios
 libprotobuf-dev      | program | histories as Protocol Buffers
 protobuf-compiler    | program | generates the code for formats/proto/
 libboost-dev         | program | finds deadlock cycles (checker/)
-zlib1g-dev           | program | reads gzipped histories
-libsimdjson-dev      | program | fast parsing of large JSON histories and logs
+libboost-iostreams-dev | program | reads and writes gzip
+zlib1g-dev           | program | recorded HTTP bodies in Deflate
+libsimdjson-dev      | program | reads histories and logs in JSON
 libpugixml-dev       | program | logs in XML
 libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
 libuchardet-dev      | program | detects the encoding of logs
@@ -26,7 +27,9 @@ libbson-dev          | program | reads the documents of MongoDB's clients
 libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
 libbrotli-dev        | program | recorded HTTP bodies in Brotli
 libzstd-dev          | program | recorded HTTP bodies in Zstandard
-libsqlite3-dev       | program | campaign files, and invariants on SQLite files
+libpsl-dev           | program | tells which hosts of a HAR file belong to one site
+libsqlitecpp-dev     | program | campaign files
+libsqlite3-dev       | program | invariants on SQLite files
 libssl-dev           | program | reads the TLS connections of real programs
 libzydis-dev         | program | decodes the machine code of programs under test
 libexpected-dev      | program | Result<T>
@@ -34,7 +37,8 @@ libcereal-dev        | program | serializes replicated logs and messages between
 libkainjow-mustache-dev | program | templates of HTML pages
 libmimalloc-dev      | program | a faster malloc for programs that run many scenarios
 liblua5.1-0-dev      | program | runs the EVAL scripts of the simulated Redis, as Redis does
-tzdata               | program | the zones of `lockstep check --time-zone`
+libcctz-dev          | program | converts the times of `lockstep check --time-zone`
+tzdata               | program | its zones
 libgtest-dev         | tests   | the test framework
 libgmock-dev         | tests   | its matchers
 librapidcheck-dev    | tests   | property-based tests

@@ -20,7 +20,8 @@ if(NOT TARGET lockstep::dependencies)
     ${lockstep_own}/libprotobuf-lite.so* ${lockstep_own}/liblua*.so* ${lockstep_own}/libz.so*
     ${lockstep_own}/libpugixml.so* ${lockstep_own}/libsimdjson.so* ${lockstep_own}/libuchardet.so*
     ${lockstep_own}/libutf8proc.so* ${lockstep_own}/libpg_query.so*
-    ${lockstep_own}/libnghttp2.so* ${lockstep_own}/libbson-1.0.so*)
+    ${lockstep_own}/libnghttp2.so* ${lockstep_own}/libbson-1.0.so*
+    ${lockstep_own}/libboost_iostreams.so* ${lockstep_own}/libcctz.so*)
   set_target_properties(lockstep::libraries PROPERTIES
     INTERFACE_LINK_LIBRARIES "${lockstep_libraries};m")
 endif()

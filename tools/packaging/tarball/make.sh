@@ -77,7 +77,7 @@ printf 'set(lockstep_made_by "%s %s")\n' "$made_by" "$("$compiler" -dumpversion 
   >"$package/lockstep-made-by.cmake"
 sed -i -E 's/(tl::expected|fmt::fmt|cereal::cereal)/lockstep::dependencies/g
   s/(protobuf::libprotobuf-lite|ZLIB::ZLIB|pugixml::pugixml|simdjson::simdjson)/lockstep::libraries/g
-  s/\/usr\/lib\/[^;"<>]*\/lib(bson-1\.0|lua[^;"<>]*|m|nghttp2|pg_query|uchardet|utf8proc)\.so/lockstep::libraries/g' \
+  s/\/usr\/lib\/[^;"<>]*\/lib(boost_iostreams|bson-1\.0|cctz|lua[^;"<>]*|m|nghttp2|pg_query|uchardet|utf8proc)\.so/lockstep::libraries/g' \
   "$package"/lockstep-{checker,plugin,testing}.cmake
 if grep -nE "/usr/|$build" "$package"/*.cmake >&2; then
   echo "error: the lines above contain paths of the build machine" >&2
