@@ -361,9 +361,6 @@ struct EventLog {
   std::set<WorldTime> refused_exits{};          // Programs exited because their lock was taken.
   std::set<WorldTime> failed_disk_calls{};      // by a fault
   std::shared_ptr<UnitLog> units{};             // null without a deployment
-  /// The history without the holds that were inferred from ZooKeeper or etcd, if it has any. The
-  /// digest covers this one, so that it is the same as in releases that do not infer them.
-  std::optional<History> hashed_history{};
   /// How many files the programs opened for warm_up_setting. It is right only after a fresh start.
   std::size_t files_of_warm_up = 0;
 

@@ -5,15 +5,15 @@
 namespace lockstep {
 
 Task<Result<Lease>> Lock::acquire_shared(std::string, Duration) {
-  co_return fail(ErrorCode::unsupported, "this lock knows no readers");
+  co_return fail(ErrorCode::unsupported, "this lock does not support shared acquisition");
 }
 
 Task<Result<StoredValue>> Lock::guarded_read(Lease, std::string) {
-  co_return fail(ErrorCode::unsupported, "this lock has no store of its own to read from");
+  co_return fail(ErrorCode::unsupported, "this lock has no data store to read from");
 }
 
 Task<Result<StoredValue>> Lock::guarded_write(Lease, std::string, std::int64_t) {
-  co_return fail(ErrorCode::unsupported, "this lock has no store of its own to write to");
+  co_return fail(ErrorCode::unsupported, "this lock has no data store to write to");
 }
 
 Task<Result<void>> Lock::guarded_write_all(std::vector<GuardedWrite>) {

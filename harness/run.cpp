@@ -8,7 +8,6 @@
 #include "checker/check_result.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
-#include "core/error_wording.hpp"
 #include "core/events.hpp"
 #include "core/order.hpp"
 #include "core/point.hpp"
@@ -371,11 +370,8 @@ class Run {
     record.ended_at = world_.now();
     if (record.healed_at == WorldTime{}) record.healed_at = world_.now();
     Digest digest = world_.digest();
-    const EventLog* const log = record.events.get();
-    for (const Op& op : log && log->hashed_history ? *log->hashed_history : record.history)
-      fold(digest, op);
+    for (const Op& op : record.history) fold(digest, op);
     outcome_.digest = digest.value();
-    reword_errors(record.history);
     outcome_.checkpoints = world_.checkpoints();
     count();
     if (options_.trace) outcome_.trace = world_.take_trace();

@@ -290,7 +290,8 @@ NodeId Socket::peer() const {
 }
 
 Result<void> Socket::send(Frame frame) {
-  if (channel_.half(side_).ended) return fail(ErrorCode::disconnected, "the peer closed");
+  if (channel_.half(side_).ended)
+    return fail(ErrorCode::disconnected, "the peer closed the connection");
   channel_.send(side_, SegmentKind::data, std::move(frame));
   channel_.world().tell_sent(channel_.node(side_), peer());
   return {};
@@ -313,8 +314,8 @@ void Socket::park(Waiter& waiter, const std::optional<Deadline>& until) {
 Result<Frame> Socket::take() {
   Channel::Half& half = channel_.half(side_);
   if (!half.inbox.empty()) return half.inbox.pop();
-  if (half.ended) return fail(ErrorCode::disconnected, "the connection is over");
-  return fail(ErrorCode::timeout, "no answer in time");
+  if (half.ended) return fail(ErrorCode::disconnected, "the connection has ended");
+  return fail(ErrorCode::timeout, "the request timed out");
 }
 
 }  // namespace lockstep::sim

@@ -430,7 +430,7 @@ Task<Result<ConnectionPtr>> Node::connect(NodeId peer, Ports ports, Deadline unt
   auto socket = std::make_unique<Socket>(*channel, 0);
   channel->send(0, SegmentKind::open, Frame());
   co_await Handshake(*socket, until);
-  if (socket->ended()) co_return fail(ErrorCode::refused, "nobody listens there");
+  if (socket->ended()) co_return fail(ErrorCode::refused, "connection refused");
   if (!socket->established()) co_return fail(ErrorCode::timeout, "could not connect in time");
   co_return ConnectionPtr(std::move(socket));
 }

@@ -236,9 +236,9 @@ Task<Result<StoredValue>> ResourceClient::access(ResourceRequest request, bool a
   Frame frame = make_frame(std::move(request));
   if (!connection_->send(std::move(frame))) {
     connection_.reset();
-    co_return fail(ErrorCode::refused, "the connection to the resource was over");
+    co_return fail(ErrorCode::refused, "the connection to the resource was closed");
   }
-  if (!await_answer) co_return fail(ErrorCode::timeout, "did not wait for the answer");
+  if (!await_answer) co_return fail(ErrorCode::timeout, "the client did not wait for the reply");
   for (;;) {
     const auto reply = co_await connection_->receive(until);
     if (!reply) {

@@ -21,7 +21,7 @@ Task<Result<Reply>> awaited_reply(Task<Result<Frame>> call) {
   const auto frame = co_await std::move(call);
   if (!frame) co_return fail(frame.error());
   const auto* reply = content_of<Reply>(*frame);
-  if (reply == nullptr) co_return fail(ErrorCode::disconnected, "not an answer of Consul");
+  if (reply == nullptr) co_return fail(ErrorCode::disconnected, "unexpected reply from Consul");
   co_return *reply;
 }
 

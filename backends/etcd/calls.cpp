@@ -28,7 +28,7 @@ Task<Result<Response>> Calls::call(NodeId peer, Frame request, Deadline connect_
   const auto frame = co_await (*connection)->receive(until);
   if (!frame) co_return fail(frame.error());
   const auto* response = content_of<Response>(*frame);
-  if (response == nullptr) co_return fail(ErrorCode::disconnected, "not an answer of etcd");
+  if (response == nullptr) co_return fail(ErrorCode::disconnected, "unexpected reply from etcd");
   idle_[peer].push_back(std::move(*connection));
   co_return *response;
 }

@@ -61,7 +61,7 @@ Task<Result<Response>> Client::call(Request request) {
   for (std::int64_t attempts = 0; attempts <= options_.retries; ++attempts) {
     response = co_await attempt(frame);
     if (response && response->status != Status::timed_out) co_return response;
-    if (response) response = fail(ErrorCode::timeout, "the member got no answer in time");
+    if (response) response = fail(ErrorCode::timeout, "the request timed out on the member");
     may_have_arrived |= !response.error().definite();
   }
   if (may_have_arrived && response.error().definite()) response = fail(ErrorCode::timeout);

@@ -60,7 +60,8 @@ Task<Result<Response>> Client::attempt(Frame request) {
   const auto frame = co_await (*connection)->receive(until);
   if (!frame) co_return fail(frame.error());
   const auto* response = content_of<Response>(*frame);
-  if (response == nullptr) co_return fail(ErrorCode::disconnected, "not an answer of a store");
+  if (response == nullptr)
+    co_return fail(ErrorCode::disconnected, "unexpected reply from the store");
   idle_.push_back(std::move(*connection));
   co_return *response;
 }

@@ -33,7 +33,7 @@ Task<Result<NodeId>> ask_sentinel(Env& env, NodeId sentinel, std::string master,
     co_return fail(ErrorCode::refused, "the Sentinel does not know that master");
   }
   const auto address = node_at(message->reply.elements[0].text);
-  if (!address) co_return fail(ErrorCode::refused, "not an address");
+  if (!address) co_return fail(ErrorCode::refused, "the Sentinel's reply is not an address");
   co_return *address;
 }
 
@@ -138,11 +138,11 @@ Task<Result<Reply>> Client::call_blocking(Words words, Duration blocks) {
 
 Task<Result<Reply>> Client::call_next(Words words) {
   const Deadline until = patience(env_, options_.request_timeout);
-  if (idle_.empty()) co_return fail(ErrorCode::refused, "the connection is gone");
+  if (idle_.empty()) co_return fail(ErrorCode::refused, "the connection is closed");
   ConnectionPtr connection = std::move(idle_.back());
   idle_.pop_back();
   const auto sent = connection->send(make_frame(CommandMessage{std::move(words)}));
-  if (!sent) co_return fail(ErrorCode::refused, "the connection is gone");
+  if (!sent) co_return fail(ErrorCode::refused, "the connection is closed");
   const auto frame = co_await connection->receive(until);
   co_return take_reply(std::move(connection), frame);
 }

@@ -85,16 +85,10 @@ Reply expire(Call& call, ExpiryUnit unit) {
   return Reply::integer(1);
 }
 
-/// EXISTS, TYPE and TTL do not reset what OBJECT IDLETIME shows. For built-in locks they still
-/// count as a use, so that saved runs with eviction replay with the same digest.
-const Entry* inspect(Call& call, const std::string& key) {
-  return call.session.from_program ? call.db.peek(key) : call.db.read(key);
-}
-
 /// -2: no key; -1: no deadline; otherwise what `show` makes of the deadline.
 template <class Show>
 Reply deadline_of(Call& call, Show show) {
-  const Entry* const entry = inspect(call, call.key());
+  const Entry* const entry = call.db.peek(call.key());
   if (!entry) return Reply::integer(-2);
   if (entry->expires_ms == forever) return Reply::integer(-1);
   return Reply::integer(show(entry->expires_ms));
@@ -150,7 +144,7 @@ Reply del_command(Call& call) {
 
 Reply exists_command(Call& call) {
   std::int64_t alive = 0;
-  for (std::size_t i = 1; i < call.size(); ++i) alive += inspect(call, call.word(i)) != nullptr;
+  for (std::size_t i = 1; i < call.size(); ++i) alive += call.db.peek(call.word(i)) != nullptr;
   return Reply::integer(alive);
 }
 
@@ -196,7 +190,7 @@ Reply pexpiretime_command(Call& call) {
 }
 
 Reply type_command(Call& call) {
-  const Entry* const entry = inspect(call, call.key());
+  const Entry* const entry = call.db.peek(call.key());
   return Reply::status(entry ? std::string(type_name(entry->value)) : "none");
 }
 

@@ -20,7 +20,7 @@ Task<Result<void>> Driver::connect() {
     const auto opened = co_await open(server);
     if (opened) co_return Result<void>();
   }
-  co_return fail(ErrorCode::refused, "no server takes connections as primary");
+  co_return fail(ErrorCode::refused, "no primary accepts connections");
 }
 
 Task<Result<void>> Driver::open(NodeId server) {
@@ -44,7 +44,7 @@ Task<Result<Answer>> Driver::execute(Statement statement, Duration longer) {
   Frame frame = make_frame(std::move(statement));
   if (!connection_->send(std::move(frame))) {
     connection_.reset();
-    co_return fail(ErrorCode::refused, "the session was over");
+    co_return fail(ErrorCode::refused, "the session had ended");
   }
   const auto reply = co_await connection_->receive(until);
   if (!reply) {
@@ -54,7 +54,7 @@ Task<Result<Answer>> Driver::execute(Statement statement, Duration longer) {
   const auto* answer = content_of<Answer>(*reply);
   if (answer == nullptr) {
     connection_.reset();
-    co_return fail(ErrorCode::disconnected, "not an answer of a SQL server");
+    co_return fail(ErrorCode::disconnected, "unexpected reply from the SQL server");
   }
   session_ = answer->backend;
   co_return *answer;

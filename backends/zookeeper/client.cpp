@@ -315,7 +315,8 @@ Task<Result<SessionId>> Client::connected(std::optional<Deadline> until) {
   } else {
     there = co_await std::move(waiting);
   }
-  if (!there) co_return fail(ErrorCode::refused, "no server of the ensemble took us in time");
+  if (!there)
+    co_return fail(ErrorCode::refused, "no ZooKeeper server accepted the connection in time");
   if (!*there) co_return fail(ErrorCode::lost, "the client is closed");
   co_return session_;
 }
@@ -331,7 +332,7 @@ Task<Result<Response>> Client::call(SessionId session, std::vector<Operation> op
       there = co_await std::move(waiting);
     }
     if (!there) co_return fail(ErrorCode::refused, "not connected");
-    if (!*there) co_return fail(ErrorCode::lost, "the session is over");
+    if (!*there) co_return fail(ErrorCode::lost, "the session has ended");
   }
   const auto pending = std::make_shared<Pending>();
   pending->xid = ++last_xid_;

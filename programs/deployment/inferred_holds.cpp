@@ -173,16 +173,8 @@ void add_holds(const std::vector<locks::LockAttempt>& stuck, EventLog& log, Reco
     record.application.holds = grants_of_beliefs(record, log, grants);
     return;
   }
-  std::vector<std::size_t> hashed;
   for (std::size_t i = 0; i < grants.size(); ++i) {
-    if (grants[i].origin == HoldOrigin::guessed_key) continue;
-    log.grants_of_holds.push_back(i);
-    if (!is_coordination(log.events[grants[i].hold.acquire].protocol)) hashed.push_back(i);
-  }
-  if (hashed != log.grants_of_holds) {
-    Record copy = record;
-    write_holds(hashed, stuck, log, copy);
-    log.hashed_history = std::move(copy.history);
+    if (grants[i].origin != HoldOrigin::guessed_key) log.grants_of_holds.push_back(i);
   }
   write_holds(log.grants_of_holds, stuck, log, record);
 }

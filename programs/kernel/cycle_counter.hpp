@@ -3,8 +3,8 @@
 // from that counter, so without this patch two runs of one seed differ from their first messages.
 // MariaDB gets the same patch, because THD::init seeds the challenge of each login from it.
 //
-// All other programs get hardware_emulation.hpp. These two keep this patch because the digests of
-// their saved runs depend on it, and because it also works on arm64.
+// All other programs get hardware_emulation.hpp. These two keep this patch because it also works
+// on arm64.
 //
 // The patch changes only the memory of such a process, and only a read that is followed by the
 // instruction that uses its result. If a future Go compiles the read differently, it stays

@@ -166,9 +166,4 @@ LOCKSTEP_DEFINE_CALL(open, try_open, open_fifo)
 LOCKSTEP_DEFINE_CALL(openat, try_open, open_fifo)
 LOCKSTEP_DEFINE_CALL(creat, try_open, open_fifo)
 
-/// It needs no handler, but saved runs depend on the simulated time of an intercepted call.
-Reply mq_open(Kernel&, Thread&) {
-  return by_kernel;
-}
-
 }  // namespace lockstep::programs::calls

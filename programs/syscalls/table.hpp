@@ -35,7 +35,6 @@ struct Syscall {
   X(sysinfo)                      \
   X(getcpu)                       \
   X(sched_getaffinity)            \
-  X(mq_open)                      \
   X(clone)                        \
   X(clone3)                       \
   X(fork)                         \

@@ -103,7 +103,7 @@ class OutcomeMasker {
   }
   void visit(EventLog& log) const {
     for (Event& event : log.events) visit(event);
-    hide(log.grants, log.loads, log.invariants, log.hashed_history);
+    hide(log.grants, log.loads, log.invariants);
     if (!log.units) return;
     hide(log.units->data_error);
     hide_keys(log.units->unwatched);

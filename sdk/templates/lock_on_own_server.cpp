@@ -168,7 +168,7 @@ Task<Result<Lease>> MyLock::acquire(std::string name, Duration patience) {
     if (env_.steady_now() + pause >= give_up) break;
     co_await env_.sleep_for(pause);
   }
-  if (in_doubt) co_return fail(ErrorCode::timeout, "a try may have taken the lock");
+  if (in_doubt) co_return fail(ErrorCode::timeout, "an attempt may have acquired the lock");
   co_return fail(ErrorCode::held);
 }
 

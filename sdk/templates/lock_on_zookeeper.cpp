@@ -85,7 +85,7 @@ Task<Result<void>> MyLock::release(Lease lease) {
   belief_->end();
   const zookeeper::SessionId session = belief_->session();
   const auto removed = co_await client_->insist(session, zookeeper::erase(node_of(lease.lock)));
-  if (!removed) co_return fail(ErrorCode::lost, "the session is over");
+  if (!removed) co_return fail(ErrorCode::lost, "the session has ended");
   co_return Result<void>();
 }
 

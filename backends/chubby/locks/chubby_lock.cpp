@@ -105,7 +105,7 @@ Task<Result<Lease>> ChubbyLock::give_up_on(std::string name) {
   const auto released = co_await session->call(std::move(request), until);
   if (released) co_return fail(ErrorCode::held);
   session->abandon();
-  co_return fail(ErrorCode::timeout, "the lock may be ours until the session ends");
+  co_return fail(ErrorCode::timeout, "the client may hold the lock until its session ends");
 }
 
 Lease ChubbyLock::hold(std::string name, std::uint64_t generation) {
@@ -133,10 +133,11 @@ Task<Result<void>> ChubbyLock::release(Lease lease) {
   const auto reply = co_await session->call(std::move(request), until);
   if (!reply) {
     session->abandon();
-    co_return fail(ErrorCode::timeout, "no answer; it ends with the session");
+    co_return fail(ErrorCode::timeout, "no reply; the lock expires with the session");
   }
   // One that was sent twice finds that it was ours no more.
-  if (reply->status != Status::ok) co_return fail(ErrorCode::lost, "it was not ours any more");
+  if (reply->status != Status::ok)
+    co_return fail(ErrorCode::lost, "the client no longer held the lock");
   co_return Result<void>();
 }
 

@@ -108,7 +108,7 @@ Task<Result<Lease>> ApiLock::acquire(std::string name, Duration patience) {
   if (!session_) co_return fail(ErrorCode::held);
   const bool gone = co_await destroy(session_);
   if (gone || !in_doubt) co_return fail(ErrorCode::held);
-  co_return fail(ErrorCode::timeout, "the key may be locked by us until the session ends");
+  co_return fail(ErrorCode::timeout, "the client may hold the key until its session ends");
 }
 
 Task<Result<std::optional<Entry>>> ApiLock::attempt(std::string key, SteadyTime give_up) {
@@ -173,13 +173,15 @@ Task<Result<void>> ApiLock::let_go(std::string key) {
     const auto reply = co_await client_.call(transaction(operations), until);
     const bool answered = reply.has_value() && reply->status != Status::unknown;
     if (answered && reply->status == Status::ok) co_return Result<void>();
-    if (answered && (lost || !sent_before)) co_return fail(ErrorCode::lost, "not our session's");
-    if (answered) co_return fail(ErrorCode::timeout, "not our session's any more");
+    if (answered && (lost || !sent_before))
+      co_return fail(ErrorCode::lost, "the client's session does not hold the key");
+    if (answered)
+      co_return fail(ErrorCode::timeout, "the client's session no longer holds the key");
     sent_before |= reply.has_value() || !reply.error().definite();
     if (env_.steady_now() >= until) break;
     co_await env_.sleep_for(std::max<Duration>(session_length_ / 40, 1ms));
   }
-  co_return fail(ErrorCode::timeout, "no answer; it ends with the session");
+  co_return fail(ErrorCode::timeout, "no reply; the lock expires with the session");
 }
 
 bool ApiLock::still_held(const Lease& lease) const {
@@ -195,7 +197,8 @@ Task<Result<StoredValue>> ApiLock::guarded(Lease lease, Operation effect) {
   const auto reply = co_await client_.call(transaction(std::move(operations)), until);
   if (!reply) co_return fail(reply.error());
   if (reply->status == Status::unknown) co_return fail(ErrorCode::timeout);
-  if (reply->status != Status::ok) co_return fail(ErrorCode::lost, "the key is not ours any more");
+  if (reply->status != Status::ok)
+    co_return fail(ErrorCode::lost, "the client no longer holds the key");
   StoredValue stored;
   const std::optional<Entry>& entry = reply->entries.back();
   const std::string text = entry ? entry->value : std::string("0");

@@ -138,7 +138,8 @@ class K8sLease final : public Lock {
       if (env_.steady_now() + pause >= give_up) break;
       co_await env_.sleep_for(pause);
     }
-    if (in_doubt) co_return fail(ErrorCode::timeout, "the record may name us as its holder");
+    if (in_doubt)
+      co_return fail(ErrorCode::timeout, "the record may name this client as the holder");
     co_return fail(ErrorCode::held);
   }
 
@@ -158,7 +159,7 @@ class K8sLease final : public Lock {
       if (emptied->succeeded) co_return Result<void>();
       // A renewal that was under way came first: read again.
     }
-    co_return fail(ErrorCode::timeout, "the record changed again and again");
+    co_return fail(ErrorCode::timeout, "the record changed during every attempt");
   }
 
   bool still_held(const Lease&) const override { return !elector_->stopped && elector_->named; }

@@ -86,7 +86,7 @@ Task<Result<Lease>> Mutex::acquire(std::string name, Duration patience) {
   }
   const bool gone = co_await withdraw();
   if (gone) co_return fail(ErrorCode::held);
-  co_return fail(ErrorCode::timeout, "a key of ours may stand in line");
+  co_return fail(ErrorCode::timeout, "the client's key may still be in the queue");
 }
 
 Task<Result<void>> Mutex::open_session() {
@@ -174,7 +174,7 @@ Task<Result<void>> Mutex::wait_turn(Place place, SteadyTime give_up) {
     Request request(std::move(before));
     const auto seen = co_await client_->call(std::move(request));
     if (!seen && env_.steady_now() >= give_up) co_return fail(ErrorCode::held);
-    if (!seen) co_return fail(ErrorCode::timeout, "the line could not be read");
+    if (!seen) co_return fail(ErrorCode::timeout, "the queue could not be read");
     const OperationResult& others = seen->results.front();
     if (others.count < permits_) co_return Result<void>();
     co_await env_.step("waiting");
@@ -192,7 +192,7 @@ Task<Result<void>> Mutex::wait_for_all_before(Place place, SteadyTime give_up) {
   before.revision = place.created - 1;
   Request request(std::move(before));
   const auto seen = co_await client_->call(std::move(request));
-  if (!seen) co_return fail(ErrorCode::timeout, "the line could not be read");
+  if (!seen) co_return fail(ErrorCode::timeout, "the queue could not be read");
   if (seen->status != Status::ok) co_return fail(ErrorCode::refused, "compacted");
   for (const KeyValue& kv : seen->results.front().kvs) {
     co_await env_.step("waiting");
@@ -206,7 +206,7 @@ Task<Result<void>> Mutex::wait_for_all_before(Place place, SteadyTime give_up) {
 Task<Result<void>> Mutex::check_own_key(Place place) {
   Request request(Range(KeySpan(line_key(place.lock, place.who))));
   const auto seen = co_await client_->call(std::move(request));
-  if (!seen) co_return fail(ErrorCode::timeout, "the own key could not be read");
+  if (!seen) co_return fail(ErrorCode::timeout, "the client's key could not be read");
   const std::vector<KeyValue>& kvs = seen->results.front().kvs;
   if (kvs.empty()) co_return fail(ErrorCode::lost, "session expired");
   co_return Result<void>();
@@ -268,7 +268,7 @@ Task<Result<void>> Mutex::release(Lease lease) {
   if (!deleted) drop_session();
   if (!deleted) co_return fail(deleted.error());
   const bool ours = deleted->succeeded && deleted->results.front().count > 0;
-  if (!ours) co_return fail(ErrorCode::lost, "the key had gone");
+  if (!ours) co_return fail(ErrorCode::lost, "the key no longer existed");
   co_return Result<void>();
 }
 

@@ -82,7 +82,7 @@ Task<Result<Lease>> RaftLock::attempt(std::string name, SteadyTime give_up) {
   }
   if ((reply && reply->status == Status::lost) || !session->live()) {
     session->abandon();
-    co_return fail(ErrorCode::lost, "the session was over");
+    co_return fail(ErrorCode::lost, "the session had ended");
   }
   auto given_up = co_await give_up_on(std::move(name), place);
   co_return given_up;
@@ -118,7 +118,7 @@ Task<Result<Lease>> RaftLock::give_up_on(std::string name, std::uint64_t place) 
   const auto left = co_await session->command(std::move(request), session->last_call());
   if (left) co_return fail(ErrorCode::held);
   session->abandon();
-  co_return fail(ErrorCode::timeout, "the lock may be granted to us until the session ends");
+  co_return fail(ErrorCode::timeout, "the client may be granted the lock until its session ends");
 }
 
 Lease RaftLock::hold(std::string name, std::uint64_t place, std::uint64_t token) {
@@ -137,7 +137,7 @@ Task<Result<void>> RaftLock::release(Lease lease) {
   owner_.clear();
   const auto session = session_;
   session->let_go();
-  if (!session->live()) co_return fail(ErrorCode::lost, "the session was over");
+  if (!session->live()) co_return fail(ErrorCode::lost, "the session had ended");
   Request request;
   request.action = Action::release;
   request.lock = lease.lock;
@@ -145,9 +145,10 @@ Task<Result<void>> RaftLock::release(Lease lease) {
   const auto reply = co_await session->command(std::move(request), session->last_call());
   if (!reply) {
     session->abandon();
-    co_return fail(ErrorCode::timeout, "no answer; it ends with the session");
+    co_return fail(ErrorCode::timeout, "no reply; the lock expires with the session");
   }
-  if (reply->status == Status::lost) co_return fail(ErrorCode::lost, "it was not ours any more");
+  if (reply->status == Status::lost)
+    co_return fail(ErrorCode::lost, "the client no longer held the lock");
   co_return Result<void>();
 }
 

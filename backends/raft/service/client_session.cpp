@@ -46,7 +46,7 @@ Task<Result<Reply>> ClientSession::command(Request request, SteadyTime give_up) 
     if (answered) co_return reply;
     in_doubt |= reply.has_value() || !reply.error().definite();
     if (env_.steady_now() + pause() >= give_up) {
-      co_return fail(in_doubt ? ErrorCode::timeout : ErrorCode::refused, "no answer came");
+      co_return fail(in_doubt ? ErrorCode::timeout : ErrorCode::refused, "no reply arrived");
     }
     co_await env_.sleep_for(pause());
     if (!rules_.numbers_commands) request.serial = ++serial_;
@@ -58,7 +58,8 @@ Task<Result<Reply>> ClientSession::ask(Request request, SteadyTime give_up, Dura
   const auto frame = co_await calls_.call(make_frame(std::move(request)), give_up, held_back);
   if (!frame) co_return fail(frame.error());
   const auto* reply = content_of<Reply>(*frame);
-  if (reply == nullptr) co_return fail(ErrorCode::disconnected, "not an answer of the service");
+  if (reply == nullptr)
+    co_return fail(ErrorCode::disconnected, "unexpected reply from the lock service");
   co_return *reply;
 }
 

@@ -30,7 +30,7 @@ class BlobLease final : public RenewedRecord {
     // The library reads the blob's metadata next. That fails if another client has the lease by
     // now.
     const auto read = co_await send(request_if_owner(Action::get));
-    if (!read) co_return fail(ErrorCode::timeout, "the lease was granted, and could not be used");
+    if (!read) co_return fail(ErrorCode::timeout, "the lease was granted but could not be used");
     answered_ = env_.steady_now();
     co_return Result<void>();
   }

@@ -136,7 +136,7 @@ Task<Result<Lease>> DynamoDbLock::acquire(std::string name, Duration patience) {
     if (lease) co_return lease;
     in_doubt |= !lease.error().definite();
     if (env_.steady_now() + pause >= give_up) {
-      if (in_doubt) co_return fail(ErrorCode::timeout, "a put may have made us the owner");
+      if (in_doubt) co_return fail(ErrorCode::timeout, "a put may have made this client the owner");
       co_return fail(ErrorCode::held);
     }
     co_await env_.sleep_for(pause);
@@ -173,10 +173,11 @@ Task<Result<Lease>> DynamoDbLock::attempt(std::string name) {
   if (answer->status != Status::ok) {
     // A put that the library sent twice may have met its own first copy.
     const bool sent_once = options_.settings.number("retries") == 0;
-    co_return fail(sent_once ? ErrorCode::held : ErrorCode::timeout, "somebody else was quicker");
+    co_return fail(sent_once ? ErrorCode::held : ErrorCode::timeout,
+                   "another client acquired the lock first");
   }
   if (rules_.checks_expiry && env_.steady_now() >= lookup + lease_) {
-    co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+    co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
   }
   co_return hold(std::move(name), std::move(owner), lookup);
 }
@@ -218,7 +219,8 @@ Task<Result<void>> DynamoDbLock::release(Lease lease) {
   if (answer->status == Status::unavailable) co_return fail(ErrorCode::refused, "503");
   if (answer->status != Status::ok) {
     const bool sent_once = item->settings.number("retries") == 0;
-    co_return fail(sent_once ? ErrorCode::lost : ErrorCode::timeout, "not our RVN, or no item");
+    co_return fail(sent_once ? ErrorCode::lost : ErrorCode::timeout,
+                   "the item is missing or has a different record version");
   }
   co_return Result<void>();
 }

@@ -111,7 +111,7 @@ class GcsLock final : public Lock {
       in_doubt |= !lease.error().definite();
       const Duration pause = env_.random().between(ceiling / 2, ceiling);
       if (env_.steady_now() + pause >= give_up) {
-        if (in_doubt) co_return fail(ErrorCode::timeout, "the object may be there, and ours");
+        if (in_doubt) co_return fail(ErrorCode::timeout, "the client may have created the object");
         co_return fail(ErrorCode::held);
       }
       co_await env_.sleep_for(pause);
@@ -131,7 +131,8 @@ class GcsLock final : public Lock {
     if (answer->status == Status::unavailable) co_return fail(ErrorCode::refused, "503");
     if (answer->status == Status::ok) co_return Result<void>();
     const bool sent_once = options_.settings.number("retries") == 0;
-    co_return fail(sent_once ? ErrorCode::lost : ErrorCode::timeout, "another generation, or none");
+    co_return fail(sent_once ? ErrorCode::lost : ErrorCode::timeout,
+                   "the object is missing or has a different generation");
   }
 
   bool still_held(const Lease& lease) const override {
@@ -156,7 +157,7 @@ class GcsLock final : public Lock {
       co_return fail(ErrorCode::held);
     }
     if (env_.steady_now() >= sent + lease_) {
-      co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+      co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
     }
     co_return hold(std::move(name), answer->record, sent);
   }

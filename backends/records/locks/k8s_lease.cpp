@@ -223,7 +223,7 @@ Task<Result<void>> Elector::give_up(std::string name) {
     if (updated->status == Status::unavailable) co_return fail(ErrorCode::refused, "503");
     // A renewal that was under way came first: read again.
   }
-  co_return fail(ErrorCode::timeout, "the record changed again and again");
+  co_return fail(ErrorCode::timeout, "the record changed during every attempt");
 }
 
 Task<Result<Lease>> K8sLease::acquire(std::string name, Duration patience) {
@@ -240,7 +240,8 @@ Task<Result<Lease>> K8sLease::acquire(std::string name, Duration patience) {
     in_doubt |= led || !led.error().definite();
     const Duration pause = jittered(env, elector_->retry_period);
     if (env.steady_now() + pause >= give_up) {
-      if (in_doubt) co_return fail(ErrorCode::timeout, "the record may name us as its holder");
+      if (in_doubt)
+        co_return fail(ErrorCode::timeout, "the record may name this client as the holder");
       co_return fail(ErrorCode::held);
     }
     co_await env.sleep_for(pause);

@@ -47,7 +47,7 @@ class RenewingLock final : public Lock {
   }
 
   Task<Result<void>> release(Lease lease) override {
-    if (!still_held(lease)) co_return fail(ErrorCode::lost, "it was lost before");
+    if (!still_held(lease)) co_return fail(ErrorCode::lost, "the lock was already lost");
     const std::shared_ptr<RenewedRecord> record = std::move(record_);
     record->end();
     auto result = co_await record->release();
@@ -79,7 +79,7 @@ Task<Result<void>> RenewedRecord::release() {
   const auto erased = co_await send(request_if_owner(Action::erase));
   if (erased) co_return Result<void>();
   if (erased.error().code != ErrorCode::held) co_return fail(erased.error());
-  co_return fail(ErrorCode::lost, "the record is another's");
+  co_return fail(ErrorCode::lost, "the record belongs to another client");
 }
 
 Request RenewedRecord::request(Action action) const {

@@ -37,7 +37,7 @@ class S3LockFile final : public Lock {
       if (env_.steady_now() + pause >= give_up) break;
       co_await env_.sleep_for(pause);
     }
-    if (in_doubt) co_return fail(ErrorCode::timeout, "the object may be there, and ours");
+    if (in_doubt) co_return fail(ErrorCode::timeout, "the client may have created the object");
     co_return fail(ErrorCode::held);
   }
 
@@ -49,7 +49,7 @@ class S3LockFile final : public Lock {
       co_return fail(ErrorCode::refused, "the object could not be read");
     }
     if (found->record.field(id_field) != lease.owner) {
-      co_return fail(ErrorCode::lost, "the object is another's, or gone");
+      co_return fail(ErrorCode::lost, "the object is missing or belongs to another client");
     }
     co_await env_.step("checked");
     Request erase;

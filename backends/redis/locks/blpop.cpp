@@ -55,7 +55,8 @@ class BlpopLock final : public PollingLock {
     Words keys = words(lock_key(lease.lock), signal_key(lease.lock));
     auto reply = co_await eval(std::string(delete_and_signal), std::move(keys), words(lease.owner));
     if (!reply) co_return fail(reply.error());
-    if (!reply->is(1)) co_return fail(ErrorCode::lost, "the key was gone, or somebody else's");
+    if (!reply->is(1))
+      co_return fail(ErrorCode::lost, "the key was missing or belonged to another client");
     if (settings_.flag("deletes_signal")) {
       reply = co_await call(words("DEL", signal_key(lease.lock)));
     }

@@ -20,7 +20,7 @@ class GetSetLock final : public PollingLock {
   using PollingLock::PollingLock;
 
   Task<Result<void>> release(Lease lease) override {
-    if (past(lease.owner)) co_return fail(ErrorCode::lost, "the lease was over");
+    if (past(lease.owner)) co_return fail(ErrorCode::lost, "the lease had expired");
     auto deleted = co_await call(words("DEL", lock_key(lease.lock)));
     if (!deleted) co_return fail(deleted.error());
     co_return Result<void>();

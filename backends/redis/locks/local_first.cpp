@@ -23,7 +23,8 @@ class LocalFirstLock final : public SetPxLock {
     const SteadyTime give_up = env_.steady_now() + patience;
     const Duration pause = settings_.duration("retry_max");
     while (locked_here_) {
-      if (env_.steady_now() + pause >= give_up) co_return fail(ErrorCode::held, "in this process");
+      if (env_.steady_now() + pause >= give_up)
+        co_return fail(ErrorCode::held, "the in-process lock is held");
       co_await env_.sleep_for(pause);
     }
     locked_here_ = true;

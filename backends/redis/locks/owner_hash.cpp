@@ -49,7 +49,7 @@ return answer)";
 
 Result<StoredValue> stored_value(const Result<Reply>& reply) {
   if (!reply) return fail(reply.error());
-  if (reply->is_nil()) return fail(ErrorCode::lost, "the lock is not ours any more");
+  if (reply->is_nil()) return fail(ErrorCode::lost, "the client no longer holds the lock");
   StoredValue stored;
   const std::string& text = reply->text;
   std::from_chars(text.data(), text.data() + text.size(), stored.value);
@@ -115,7 +115,7 @@ Task<Result<void>> OwnerHashLock::release(Lease lease) {
   if (hold_) hold_->stopped = true;
   auto left = co_await leave(std::move(lease.lock));
   if (!left) co_return fail(left.error());
-  if (left->is_nil()) co_return fail(ErrorCode::lost, "we were not in");
+  if (left->is_nil()) co_return fail(ErrorCode::lost, "the client did not hold the lock");
   co_return Result<void>();
 }
 
@@ -137,7 +137,8 @@ Task<Result<void>> OwnerHashLock::guarded_write_all(std::vector<GuardedWrite> wr
   auto stored = co_await eval(std::string(set_all_while_inside), std::move(batch.keys),
                               std::move(batch.arguments));
   if (!stored) co_return fail(stored.error());
-  if (!stored->is(1)) co_return fail(ErrorCode::lost, "one of the locks is not ours any more");
+  if (!stored->is(1))
+    co_return fail(ErrorCode::lost, "the client no longer holds one of the locks");
   co_return Result<void>();
 }
 

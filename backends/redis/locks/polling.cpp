@@ -14,7 +14,7 @@ std::int64_t number_in(const std::string& text) {
 
 Result<StoredValue> stored_value(const Result<Reply>& reply) {
   if (!reply) return fail(reply.error());
-  if (reply->is_nil()) return fail(ErrorCode::lost, "the lock is not ours any more");
+  if (reply->is_nil()) return fail(ErrorCode::lost, "the client no longer holds the lock");
   StoredValue stored;
   stored.value = number_in(reply->text);
   stored.version = static_cast<std::uint64_t>(stored.value);
@@ -72,10 +72,11 @@ Task<Result<Lease>> PollingLock::acquire(std::string name, Duration patience) {
     const Duration pause = env_.random().between(Duration(0), ceiling);
     if (env_.steady_now() + pause >= give_up) {
       if (in_doubt) {
-        co_return fail(ErrorCode::timeout, "a try may have taken, or yet take, the lock");
+        co_return fail(ErrorCode::timeout,
+                       "an attempt may have acquired the lock, or may still acquire it");
       }
       if (lease.error().definite()) co_return lease;
-      co_return fail(ErrorCode::held, "the outcome of a try was unknown; it was taken back");
+      co_return fail(ErrorCode::held, "an attempt had an unknown result and was undone");
     }
     co_await env_.sleep_for(pause);
     ceiling = std::min(ceiling * 2, longest);
@@ -92,7 +93,8 @@ Task<Result<void>> PollingLock::release(Lease lease) {
   auto deleted = co_await eval(std::string(compare_and_delete), words(lock_key(lease.lock)),
                                words(lease.owner));
   if (!deleted) co_return fail(deleted.error());
-  if (!deleted->is(1)) co_return fail(ErrorCode::lost, "the key was gone, or somebody else's");
+  if (!deleted->is(1))
+    co_return fail(ErrorCode::lost, "the key was missing or belonged to another client");
   co_return Result<void>();
 }
 
@@ -127,7 +129,8 @@ Task<Result<void>> PollingLock::guarded_write_all(std::vector<GuardedWrite> writ
   auto stored = co_await eval(std::string(guarded_set_all), std::move(batch.keys),
                               std::move(batch.arguments));
   if (!stored) co_return fail(stored.error());
-  if (!stored->is(1)) co_return fail(ErrorCode::lost, "one of the locks is not ours any more");
+  if (!stored->is(1))
+    co_return fail(ErrorCode::lost, "the client no longer holds one of the locks");
   co_return Result<void>();
 }
 

@@ -37,7 +37,7 @@ class SetPxLeaseLock final : public SetPxLock {
     const Deadline from_reply = now_plus(validity(settings_));
     lease->until = from == CountedFrom::request ? from_request : from_reply;
     if (still_held(*lease)) co_return lease;
-    co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+    co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
   }
 
  private:

@@ -26,7 +26,7 @@ class WaitLock final : public FenceAtomicLock {
     auto received = co_await client_.call_next(words("WAIT", wanted, patience_ms()));
     if (received && !received->is_error() && received->number >= wanted) co_return lease;
     // Whether it is there or not, it is not to be relied on: our caller takes it back.
-    co_return fail(ErrorCode::timeout, "too few replicas acknowledged the grant");
+    co_return fail(ErrorCode::timeout, "too few replicas acknowledged the lock");
   }
 
  private:

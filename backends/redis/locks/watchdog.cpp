@@ -91,7 +91,7 @@ Task<Result<Lease>> WatchdogLock::attempt(std::string name, std::string owner) {
   if (rules_.deadline) {
     hold->until = sent + validity(settings_);
     if (env_.steady_now() >= *hold->until) {
-      co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+      co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
     }
     lease->until = *hold->until;
   }

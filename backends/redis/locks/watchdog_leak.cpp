@@ -53,7 +53,7 @@ class WatchdogLeakLock final : public SetPxLock {
     }
     co_await env_.sleep_until(give_up);
     cancel_renewal(*renewals_, lease->owner);
-    co_return fail(ErrorCode::held, "patience ended before the acquire's callback had its turn");
+    co_return fail(ErrorCode::held, "the acquire timed out before its callback ran");
   }
 
   Task<Result<void>> release(Lease lease) override {

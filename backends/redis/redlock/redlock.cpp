@@ -77,7 +77,9 @@ Task<Result<Lease>> RedlockLock::acquire(std::string name, Duration patience) {
     const Duration pause =
         env_.random().between(settings_.duration("retry_min"), settings_.duration("retry_max"));
     if (env_.steady_now() + pause >= give_up_at) {
-      if (in_doubt) co_return fail(ErrorCode::timeout, "a try may have left a quorum of keys");
+      if (in_doubt)
+        co_return fail(ErrorCode::timeout,
+                       "an attempt may have left keys on a quorum of instances");
       co_return lease;
     }
     co_await env_.sleep_for(pause);
@@ -114,9 +116,9 @@ Task<Result<Lease>> RedlockLock::give_up(std::string name, std::string owner, Vo
     deleted = co_await instances_.ask_all(std::move(remove));
   }
   if (may_be_left(votes, deleted) >= quorum_) {
-    co_return fail(ErrorCode::timeout, "a quorum of keys may be left");
+    co_return fail(ErrorCode::timeout, "keys may remain on a quorum of instances");
   }
-  co_return fail(ErrorCode::held, "no quorum of instances in time");
+  co_return fail(ErrorCode::held, "no quorum of instances granted the lock in time");
 }
 
 Task<Result<void>> RedlockLock::release(Lease lease) {

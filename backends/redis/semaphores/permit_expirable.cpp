@@ -55,7 +55,7 @@ class PermitSemaphore final : public Semaphore {
     Words arguments = words(lease.owner, millis(env_.wall_now()));
     auto back = co_await eval(std::string(give_back_script), std::move(keys), std::move(arguments));
     if (!back) co_return fail(back.error());
-    if (!back->is(1)) co_return fail(ErrorCode::lost, "the permit's time was over");
+    if (!back->is(1)) co_return fail(ErrorCode::lost, "the permit had expired");
     co_return Result<void>();
   }
 

@@ -25,7 +25,7 @@ class ClientClockSemaphore final : public Semaphore {
   Task<Result<void>> release(Lease lease) override {
     auto removed = co_await call(words("ZREM", holders_key(lease.lock), lease.owner));
     if (!removed) co_return fail(removed.error());
-    if (!removed->is(1)) co_return fail(ErrorCode::lost, "dropped as too old");
+    if (!removed->is(1)) co_return fail(ErrorCode::lost, "the permit had expired and was removed");
     co_return Result<void>();
   }
 

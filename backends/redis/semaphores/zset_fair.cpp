@@ -42,7 +42,7 @@ class FairSemaphore final : public Semaphore {
   Task<Result<void>> release(Lease lease) override {
     auto removed = co_await leave(std::move(lease.lock), std::move(lease.owner));
     if (!removed) co_return fail(removed.error());
-    if (!removed->is(1)) co_return fail(ErrorCode::lost, "dropped as too old");
+    if (!removed->is(1)) co_return fail(ErrorCode::lost, "the permit had expired and was removed");
     co_return Result<void>();
   }
 

@@ -35,7 +35,7 @@ class ScriptedZsetSemaphore final : public Semaphore {
   Task<Result<void>> release(Lease lease) override {
     auto removed = co_await call(words("ZREM", holders_key(lease.lock), lease.owner));
     if (!removed) co_return fail(removed.error());
-    if (!removed->is(1)) co_return fail(ErrorCode::lost, "the lease was over");
+    if (!removed->is(1)) co_return fail(ErrorCode::lost, "the lease had expired");
     co_return Result<void>();
   }
 
@@ -51,7 +51,7 @@ class ScriptedZsetSemaphore final : public Semaphore {
     Lease lease = lease_of(std::move(name), std::move(owner));
     lease.until = until;
     if (still_held(lease)) co_return lease;
-    co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+    co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
   }
 
   Task<bool> withdraw(std::string name, std::string owner) override {

@@ -39,7 +39,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.source = text.source;
   backend.claims.fifo = true;
   backend.parameters = sql_parameters_with(own);
-  // A lock with its own lease keeps rows that expire. Plugins of earlier releases do not say so.
+  // A lock with its own lease keeps rows that expire.
   backend.claims.held_by_connection =
       std::ranges::none_of(own, [](const Parameter& one) { return one.name == "lease"; });
   backend.lease = "keepalive";

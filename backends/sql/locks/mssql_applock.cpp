@@ -28,7 +28,7 @@ class AppLock final : public SessionLock {
   Task<Result<void>> release(Lease lease) override {
     const bool was_mine = mine(lease);
     held_.erase(lease.lock);
-    if (!was_mine) co_return fail(ErrorCode::lost, "the session that took the lock is over");
+    if (!was_mine) co_return fail(ErrorCode::lost, "the session that acquired the lock has ended");
     Statement statement = lock_statement(Verb::release_applock, named_key(lease.lock));
     statement.remark.lock = lease.lock;
     auto answer = co_await ask(std::move(statement), Duration(0));

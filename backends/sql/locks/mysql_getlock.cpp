@@ -40,7 +40,7 @@ class GetLock final : public SessionLock {
   Task<Result<void>> release(Lease lease) override {
     const bool was_mine = mine(lease);
     held_.erase(lease.lock);
-    if (!was_mine) co_return fail(ErrorCode::lost, "the session that took the lock is over");
+    if (!was_mine) co_return fail(ErrorCode::lost, "the session that acquired the lock has ended");
     Statement statement = release_lock(lease.lock);
     statement.remark.lock = lease.lock;
     auto answer = co_await ask(std::move(statement), Duration(0));
@@ -50,7 +50,7 @@ class GetLock final : public SessionLock {
       notice_losses();
       co_return fail(answer.error());
     }
-    if (answer->number != 1) co_return fail(ErrorCode::lost, "RELEASE_LOCK gave 0 or NULL");
+    if (answer->number != 1) co_return fail(ErrorCode::lost, "RELEASE_LOCK returned 0 or NULL");
     co_return Result<void>();
   }
 

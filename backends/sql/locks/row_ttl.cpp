@@ -84,7 +84,7 @@ Task<Result<void>> RowTtlLock::look(std::string name) {
   Statement select = select_row(std::string(shedlock_table), std::move(name));
   select.where.push_back(where_column("until", Comparison::greater, now()));
   const auto seen = co_await ask(std::move(select));
-  if (!seen) co_return fail(ErrorCode::refused, "nothing but a SELECT was sent");
+  if (!seen) co_return fail(ErrorCode::refused, "only a SELECT was sent");
   if (!seen->rows.empty()) co_return fail(ErrorCode::held);
   co_return Result<void>();
 }
@@ -100,7 +100,7 @@ Task<Result<Lease>> RowTtlLock::acquire(std::string name, Duration patience) {
     in_doubt |= !lease.error().definite();
     const Duration pause = env_.random().between(Duration(0), ceiling);
     if (env_.steady_now() + pause >= give_up) {
-      if (in_doubt) co_return fail(ErrorCode::timeout, "a try may have taken the lock");
+      if (in_doubt) co_return fail(ErrorCode::timeout, "an attempt may have acquired the lock");
       co_return lease;
     }
     co_await env_.sleep_for(pause);
@@ -156,7 +156,7 @@ Task<Result<Lease>> RowTtlLock::attempt(std::string name) {
   const Duration allowance = lease_ / 1'000'000 * settings_.number("drift_allowance");
   lease.until = taken_at_ + lease_ - allowance;
   if (still_held(lease)) co_return lease;
-  co_return fail(ErrorCode::timeout, "the lease was over when the answer came");
+  co_return fail(ErrorCode::timeout, "the lease expired before the reply arrived");
 }
 
 Task<Result<void>> RowTtlLock::release(Lease lease) {

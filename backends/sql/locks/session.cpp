@@ -28,14 +28,16 @@ class SameConnectionLock final : public SessionLock {
   using SessionLock::SessionLock;
 
   Task<Result<StoredValue>> guarded_read(Lease lease, std::string resource) override {
-    if (!mine(lease)) co_return fail(ErrorCode::lost, "the session that took the lock is over");
+    if (!mine(lease))
+      co_return fail(ErrorCode::lost, "the session that acquired the lock has ended");
     auto stored = co_await rows_.read(driver_, std::move(resource), RowLock::none);
     notice_losses();
     co_return stored;
   }
   Task<Result<StoredValue>> guarded_write(Lease lease, std::string resource,
                                           std::int64_t value) override {
-    if (!mine(lease)) co_return fail(ErrorCode::lost, "the session that took the lock is over");
+    if (!mine(lease))
+      co_return fail(ErrorCode::lost, "the session that acquired the lock has ended");
     auto stored = co_await rows_.write(driver_, std::move(resource), value);
     notice_losses();
     co_return stored;

@@ -46,7 +46,8 @@ Task<Result<Lease>> SessionLock::acquire(std::string name, Duration patience) {
     if (lease.error().code == ErrorCode::held || over) {
       if (!in_doubt) co_return lease;
       // The session was closed, and with it goes what it may have got; when, the server decides.
-      co_return fail(ErrorCode::timeout, "a session of ours may hold the lock until it ends");
+      co_return fail(ErrorCode::timeout,
+                     "one of the client's sessions may hold the lock until it ends");
     }
     co_await env_.sleep_for(pause);
   }
@@ -109,7 +110,7 @@ bool SessionLock::mine(const Lease& lease) const {
 Task<Result<void>> SessionLock::release(Lease lease) {
   const bool was_mine = mine(lease);
   held_.erase(lease.lock);
-  if (!was_mine) co_return fail(ErrorCode::lost, "the session that took the lock is over");
+  if (!was_mine) co_return fail(ErrorCode::lost, "the session that acquired the lock has ended");
   Statement unlock = lock_named(Verb::unlock, lease.lock, LockLevel::session, salt());
   auto answer = co_await ask(std::move(unlock), Duration(0));
   answer = refusal_as_error(std::move(answer));

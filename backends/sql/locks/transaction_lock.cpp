@@ -32,7 +32,8 @@ Task<Result<Lease>> TransactionLock::acquire(std::string name, Duration patience
     const bool over = env_.steady_now() + pause >= give_up;
     if (lease.error().code == ErrorCode::held || over) {
       if (!in_doubt) co_return lease;
-      co_return fail(ErrorCode::timeout, "a session of ours may hold the lock until it ends");
+      co_return fail(ErrorCode::timeout,
+                     "one of the client's sessions may hold the lock until it ends");
     }
     co_await env_.sleep_for(pause);
   }

@@ -50,7 +50,7 @@ Task<Result<Lease>> EphemeralLock::acquire(std::string name, Duration patience) 
   const Deadline give_up = env_.steady_now() + patience;
   for (;;) {
     const auto session = co_await client_->connected(give_up);
-    if (!session) co_return fail(ErrorCode::held, "no server in time");
+    if (!session) co_return fail(ErrorCode::held, "no server was reachable in time");
     const auto created = co_await attempt(name, *session, give_up);
     if (created) {
       co_await env_.step("created");
@@ -136,7 +136,7 @@ Task<Result<void>> EphemeralLock::remove(std::string name, SessionId session, st
     }
     const auto removed = co_await client_->call(session, deletion);
     if (!removed && removed.error().code != ErrorCode::disconnected) {
-      co_return fail(ErrorCode::lost, "the session is over");
+      co_return fail(ErrorCode::lost, "the session has ended");
     }
     if (!removed) continue;
     if (removed->code == Code::no_node && !sent) co_return fail(ErrorCode::lost);

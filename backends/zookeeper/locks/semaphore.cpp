@@ -41,7 +41,7 @@ Task<Result<Lease>> ZkSemaphore::acquire(std::string name, Duration patience) {
   const Deadline give_up = env_.steady_now() + patience;
   for (;;) {
     const auto session = co_await client_->connected(give_up);
-    if (!session) co_return fail(ErrorCode::held, "no server in time");
+    if (!session) co_return fail(ErrorCode::held, "no server was reachable in time");
     guid_ = env_.random().token();
     auto mutex = co_await stand_in_line(lock_path(name), *session, give_up, false);
     if (!mutex && mutex.error().code != ErrorCode::lost) co_return fail(mutex.error());
@@ -88,7 +88,8 @@ Task<Result<void>> ZkSemaphore::wait_for_room(Place mutex, std::string parent, s
     if (listed->code != Code::ok && own.empty()) co_return Result<void>();  // nobody ever came
     const std::vector<std::string>& out = listed->answers.front().children;
     const bool there = std::find(out.begin(), out.end(), own) != out.end();
-    if (!own.empty() && !there) co_return fail(ErrorCode::lost, "our lease is gone");
+    if (!own.empty() && !there)
+      co_return fail(ErrorCode::lost, "the client's lease node no longer exists");
     if (out.size() + (own.empty() ? 1 : 0) <= permits_) co_return Result<void>();
     co_await env_.step("watching");
     const bool woken = co_await wait_for_event(mutex, watch, until);

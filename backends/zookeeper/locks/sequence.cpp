@@ -82,7 +82,7 @@ Task<Result<Lease>> SequenceLock::contend(std::string name, Duration patience, b
   const Deadline give_up = env_.steady_now() + patience;
   for (;;) {
     const auto session = co_await client_->connected(give_up);
-    if (!session) co_return fail(ErrorCode::held, "no server in time");
+    if (!session) co_return fail(ErrorCode::held, "no server was reachable in time");
     if (!rules_.trusts_old_nodes) guid_ = env_.random().token();
     auto place = co_await stand_in_line(lock_path(name), *session, give_up, shared);
     if (place) {
@@ -156,7 +156,7 @@ Task<Result<Place>> SequenceLock::find_again(SessionId session, std::string pare
     place.czxid = found->answers.front().stat.czxid;
     co_return place;
   }
-  co_return fail(ErrorCode::held, "no node of ours");
+  co_return fail(ErrorCode::held, "the client has no node in the queue");
 }
 
 bool SequenceLock::before(const std::string& a, const std::string& b) const {
@@ -207,7 +207,8 @@ Task<Result<void>> SequenceLock::wait_for_turn(Place place, Deadline until, bool
     const auto line = co_await list(place, herd);
     if (!line) co_return fail(ErrorCode::lost);
     const bool there = std::find(line->begin(), line->end(), own) != line->end();
-    if (!there && reader_ == client_) co_return fail(ErrorCode::lost, "our node is gone");
+    if (!there && reader_ == client_)
+      co_return fail(ErrorCode::lost, "the client's node no longer exists");
     const auto last = predecessor(*line, own, shared);
     if (!last) co_return Result<void>();
     co_await env_.step("listed");
@@ -288,7 +289,7 @@ Task<Result<void>> SequenceLock::remove(Place place, bool once) {
   for (bool sent = false;; sent = true) {
     const auto removed = co_await client_->call(place.session, deletion);
     if (!removed && removed.error().code != ErrorCode::disconnected) {
-      co_return fail(ErrorCode::lost, "the session is over");
+      co_return fail(ErrorCode::lost, "the session has ended");
     }
     if (!removed && once) co_return fail(removed.error());
     if (!removed) continue;

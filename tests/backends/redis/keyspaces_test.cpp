@@ -56,7 +56,6 @@ TEST(RedisSets, TheSeedDecidesWhichMemberIsPopped) {
 
 TEST(RedisKeys, IdleTimeCountsFromTheLastReadButNotFromTheLastInspection) {
   Play redis;
-  redis.one.from_program = true;
   redis("SET k owner");
   redis.pass_ms(5000);
   redis("EXISTS k");

@@ -251,7 +251,7 @@ class ZooKeeperPair {
     const ConnectResponse session = both.theirs->granted();
     const auto timeout = std::chrono::duration_cast<std::chrono::milliseconds>(session.timeout);
     both.theirs = connect(both.port, timeout, session);
-    if (both.theirs->granted().session == 0) throw std::runtime_error("the session is over");
+    if (both.theirs->granted().session == 0) throw std::runtime_error("the session has ended");
   }
   /// A server that has not joined its leader yet closes connections at once: it is tried again, for
   /// as long as a session lasts.
