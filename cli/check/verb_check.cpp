@@ -168,7 +168,6 @@ void print_result(const LoggedIncident& incident, const Judgement& judgement, Ve
   std::ostream& out = context.terminal.out;
   out << context.terminal.paint(status_text(judgement.status), judgement.status)
       << fmt::format("  as {}: {}\n", checked.model.name, printable(checked.names()));
-  using counted;
   const Totals all = totals_of(incident, judgement);
   out << fmt::format(
       "  {} in {}: {} by {} on {}\n", counted(all.events, "event"), checked.formats(),
