@@ -31,7 +31,6 @@ struct Dispatch {
   Checked<ExitCode> operator()(const RunRequest& r) const { return run_one(r, context); }
   Checked<ExitCode> operator()(const SweepRequest& r) const { return sweep_seeds(r, context); }
   Checked<ExitCode> operator()(const TestRequest& r) const { return test_lock(r, context); }
-  Checked<ExitCode> operator()(const CiRequest& r) const { return check_repository(r, context); }
   Checked<ExitCode> operator()(const MergeRequest& r) const { return merge_files(r, context); }
   Checked<ExitCode> operator()(const CampaignRequest& r) const { return show_campaign(r, context); }
   Checked<ExitCode> operator()(const MatrixRequest& r) const { return measure_cells(r, context); }
@@ -41,8 +40,6 @@ struct Dispatch {
   Checked<ExitCode> operator()(const ScoreboardRequest& r) const { return keep_score(r, context); }
   Checked<ExitCode> operator()(const ExhaustRequest& r) const { return place_faults(r, context); }
   Checked<ExitCode> operator()(const ShrinkRequest& r) const { return shrink_one(r, context); }
-  Checked<ExitCode> operator()(const CompareRequest& r) const { return compare_two(r, context); }
-  Checked<ExitCode> operator()(const VersusRequest& r) const { return versus(r, context); }
   Checked<ExitCode> operator()(const OpenRequest& r) const { return open_folder(r, context); }
   Checked<ExitCode> operator()(const PlaygroundRequest& r) const {
     return open_playground(r, context);
@@ -51,7 +48,6 @@ struct Dispatch {
   Checked<ExitCode> operator()(const EnvelopeRequest& r) const { return draw_envelope(r, context); }
   Checked<ExitCode> operator()(const ReplayRequest& r) const { return replay(r, context); }
   Checked<ExitCode> operator()(const CheckRequest& r) const { return check_file(r, context); }
-  Checked<ExitCode> operator()(const ExplainRequest& r) const { return explain(r, context); }
   Checked<ExitCode> operator()(const InitRequest& r) const { return init_project(r, context); }
   Checked<ExitCode> operator()(const NewRequest& r) const { return write_new(r, context); }
   Checked<ExitCode> operator()(const ManualRequest& r) const { return write_manual(r, context); }

@@ -14,7 +14,6 @@ namespace lockstep {
 /// How run and sweep say what to run.
 struct ScenarioRequest {
   std::string lock;       // its name, a scenario file, or the command of a program
-  std::string instead{};  // the name of a lock to put in place of the file's; empty: keep that
   std::optional<std::string> workload;
   std::optional<std::string> resource;
   std::vector<std::string> services;  // of a program
@@ -94,16 +93,6 @@ struct InitRequest {
   std::string ci{};          // empty: as the repository suggests
   ScenarioRequest options{};
 };
-struct CiRequest {
-  std::string file = "lockstep.json";
-  std::optional<std::string> budget;
-  std::string junit;
-  std::vector<std::string> exports;
-  bool fail_fast = false;
-  bool json = false;
-  std::uint64_t workers = 0;
-  OutputFolder output{};
-};
 struct MergeRequest {
   std::string out;
   std::vector<std::string> files;
@@ -118,20 +107,6 @@ struct ShrinkRequest {
   std::string property;  // empty: of the first violation
   OutputFolder output;
   bool verbose = false;
-};
-struct CompareRequest {
-  ScenarioRequest scenario;  // without its lock: what both have in common
-  std::string a;             // "redlock:lease=3s,resource=RP2"
-  std::string b;
-  std::uint64_t runs = 1000;
-  std::uint64_t workers = 0;
-};
-struct VersusRequest {
-  std::string file;          // a scenario file or a saved scenario; empty: none
-  ScenarioRequest scenario;  // without its lock
-  std::string a;             // as in CompareRequest
-  std::string b;
-  OutputFolder output;
 };
 struct OpenRequest {
   std::string folder;
@@ -236,11 +211,6 @@ struct CheckRequest {
   std::vector<std::string> time_formats;  // "FORMAT" or "FILE=FORMAT"
   std::vector<std::string> time_zones;    // "ZONE" or "FILE=ZONE"
 };
-struct ExplainRequest {
-  std::string run;
-  std::vector<std::string> exports;  // "perfetto=run.json"
-  OutputFolder output;
-};
 struct NewRequest {
   std::string what;  // lock, workload, fault or model
   std::string name;
@@ -271,12 +241,12 @@ struct DoctorRequest {};
 struct VersionRequest {};
 
 struct Request {
-  std::variant<DemoRequest, ListRequest, RunRequest, SweepRequest, CiRequest, MergeRequest,
-               CampaignRequest, MatrixRequest, ExhaustRequest, ScoreboardRequest, ShrinkRequest,
-               CompareRequest, VersusRequest, OpenRequest, PlaygroundRequest, OddsRequest,
-               EnvelopeRequest, ReplayRequest, CheckRequest, ExplainRequest, NewRequest,
-               ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest,
-               TestRequest, HelpRequest, CompleteRequest, InitRequest, CheckAwaitsRequest>
+  std::variant<DemoRequest, ListRequest, RunRequest, SweepRequest, MergeRequest, CampaignRequest,
+               MatrixRequest, ExhaustRequest, ScoreboardRequest, ShrinkRequest, OpenRequest,
+               PlaygroundRequest, OddsRequest, EnvelopeRequest, ReplayRequest, CheckRequest,
+               NewRequest, ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest,
+               VersionRequest, TestRequest, HelpRequest, CompleteRequest, InitRequest,
+               CheckAwaitsRequest>
       verb{};
   std::vector<std::string> plugins{};
   bool json = false;

@@ -24,7 +24,7 @@ struct VerbContext {
     if (status != nullptr) *status = name;
   }
 
-  /// "lockstep explain --plugin ./libmine.so": the beginning of a command to go on with.
+  /// "lockstep replay --plugin ./libmine.so": the beginning of a command to go on with.
   std::string command(std::string_view verb) const;
   /// The same with a file or folder, as a shell takes it.
   std::string command(std::string_view verb, const std::string& path) const;
@@ -35,7 +35,6 @@ Checked<ExitCode> list(const ListRequest& request, VerbContext context);
 Checked<ExitCode> run_one(const RunRequest& request, VerbContext context);
 Checked<ExitCode> sweep_seeds(const SweepRequest& request, VerbContext context);
 Checked<ExitCode> test_lock(const TestRequest& request, VerbContext context);
-Checked<ExitCode> check_repository(const CiRequest& request, VerbContext context);
 Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context);
 Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext context);
 Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext context);
@@ -43,15 +42,12 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
 Checked<ExitCode> keep_score(const ScoreboardRequest& request, VerbContext context);
 Checked<ExitCode> place_faults(const ExhaustRequest& request, VerbContext context);
 Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context);
-Checked<ExitCode> compare_two(const CompareRequest& request, VerbContext context);
-Checked<ExitCode> versus(const VersusRequest& request, VerbContext context);
 Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context);
 Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext context);
 Checked<ExitCode> tell_odds(const OddsRequest& request, VerbContext context);
 Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext context);
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context);
 Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context);
-Checked<ExitCode> explain(const ExplainRequest& request, const VerbContext& context);
 Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& context);
 Checked<ExitCode> write_new(const NewRequest& request, VerbContext context);
 Checked<ExitCode> write_manual(const ManualRequest& request, VerbContext context);

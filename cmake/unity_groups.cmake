@@ -128,7 +128,7 @@ lockstep_unity_group(harness sweep analysis/odds catalog/defects matrix/expected
   matrix/matrix
   search/default_faults search/witness_pattern search/strategies/guided search/strategies/stroke
   search/strategies/swarm search/strategies/targeted shrink/clients shrink/faults)
-lockstep_unity_group(harness analysis/compare matrix/scoreboard shrink/settings)
+lockstep_unity_group(harness matrix/scoreboard shrink/settings)
 lockstep_unity_group(harness analysis/no_return analysis/thresholds search/lock_states
   shrink/afresh)
 lockstep_unity_group(programs host_support program files/dirty_pages files/file_times
@@ -157,7 +157,7 @@ lockstep_unity_group(programs/deployment config/connection_settings config/deplo
   services/service_access)
 lockstep_unity_group(cli cli browse/browser browse/lesson_pages browse/lesson_site
   browse/playground_location browse/verb_lesson browse/verb_open browse/verb_playground
-  check/in_parts check/incident check/input check/output check/page ci/ci_file ci/evidence
+  check/in_parts check/incident check/input check/output check/page
   commands/matrix_text commands/verb_doctor commands/verb_manual
   commands/verb_scoreboard commands/verb_version input/plug_in libraries/files
   libraries/other_version libraries/terminal_table output/exports output/folder output/guard
@@ -166,13 +166,13 @@ lockstep_unity_group(cli cli browse/browser browse/lesson_pages browse/lesson_si
 lockstep_unity_group(cli check/follow output/file support/complaint support/interrupt
   support/out_of_memory)
 lockstep_unity_group(cli check/follow_check check/initial_state check/order_graph check/streaming
-  check/verb_check ci/corpus ci/verb_ci commands/verb_shrink output/envelope_files
+  check/verb_check commands/verb_shrink output/envelope_files
   output/envelope_page scaffold/new_project sweep/coverage sweep/see_again)
-lockstep_unity_group(cli commands/verb_compare commands/verb_demo sweep/job)
+lockstep_unity_group(cli commands/verb_demo sweep/job)
 lockstep_unity_group(cli commands/verb_envelope commands/verb_replay input/saved_scenarios
   libraries/cells output/shrink_files sweep/progress)
 lockstep_unity_group(cli commands/verb_exhaust scaffold/verb_new)
-lockstep_unity_group(cli commands/verb_explain commands/verb_run commands/verb_versus
+lockstep_unity_group(cli commands/verb_run
   input/scenario_source output/run_files sweep/verb_sweep sweep/verdict)
 lockstep_unity_group(cli commands/verb_list commands/verb_matrix sweep/campaign_rows)
 lockstep_unity_group(cli commands/verb_odds sweep/verb_campaign)

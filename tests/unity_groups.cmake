@@ -34,10 +34,10 @@ lockstep_unity_group(tests/formats history/log_test logs/log_kinds_test)
 lockstep_unity_group(tests/formats history/proto_test syntax/edn_test)
 lockstep_unity_group(tests/reports diagnosis/incident_test export/check_report_test
   export/outcome_json_test html/campaign_page_test html/matrix_page_test html/pages_test
-  html/picture_test html/timeline_test html/versus_test text/sweep_text_test)
+  html/picture_test html/timeline_test text/sweep_text_test)
 lockstep_unity_group(tests/harness/campaign campaign_file_test shard_test)
 lockstep_unity_group(tests/harness document_test explanations_test fencing_test permits_test
-  quorum_test recorder_test analysis/compare_test analysis/no_return_test
+  quorum_test recorder_test analysis/no_return_test
   injection/between_commands_test injection/fault_class_test injection/force_unlock_test
   matrix/scoreboard_test search/strategies_test)
 lockstep_unity_group(tests/harness election_test run_test sweep_test workloads_test
@@ -56,9 +56,9 @@ lockstep_unity_group(tests/cli evidence_test limits_test program_test tour_test 
   usage_test user_text_test browse/lesson_test browse/open_test browse/playground_test
   check/check_test check/incident_test check/kinds_test check/known_histories_test check/long_test
   check/open_end_test check/page_test check/parts_test check/recordings_test check/times_test
-  check/writers_test ci/ci_test commands/misleading_stories_test commands/replay_test
+  check/writers_test commands/misleading_stories_test commands/replay_test
   commands/saved_stories_test commands/search_test commands/shrink_test commands/summary_cause_test
-  commands/versus_test input/saved_scenarios_test output/file_test output/folder_test
+  input/saved_scenarios_test output/file_test output/folder_test
   output/ownership_test output/pages_test output/staging_test scaffold/install_location_test
   sweep/campaign_kill_test sweep/campaign_test sweep/sweep_test)
 lockstep_unity_group(tests/cli check/user_files_test commands/run_test)
@@ -80,7 +80,7 @@ lockstep_unity_group(tests/architecture bans bans_test floors names_test package
 lockstep_unity_group(tests/architecture coroutines coroutines_test public_headers_test)
 lockstep_unity_group(tests/sdk common_bugs_test gtest_macros_test manual_test out_of_memory_test
   plug_in_test traits_test)
-lockstep_unity_group(tests/docs code_test command_runner command_runner_test json_fields page
+lockstep_unity_group(tests/docs code_test command_runner command_runner_test page
   page_test)
 
 # These files have file-local names in common with the unlisted files of their directories.

@@ -88,8 +88,8 @@ Checked<ExitCode> print_race(const SavedRun& saved, VerbContext context) {
   return test_lock(test, context);
 }
 
-ExitCode print_steps(const ExplainRequest& request, const SavedRun& saved, const Outcome& outcome,
-                     StepsUse use, const VerbContext& context) {
+ExitCode print_steps(const ReplayRequest& request, const SavedRun& saved, const Outcome& outcome,
+                     const VerbContext& context) {
   reports::TextOptions text = text_options(context, true);
   const bool is_of_finding = is_finding(saved.scenario_path);
   if (is_of_finding) text.reproduce = context.command("test", path_of_finding(saved));
@@ -98,7 +98,7 @@ ExitCode print_steps(const ExplainRequest& request, const SavedRun& saved, const
   if (const NamedScenario* bug = known_bug_of(saved.scenario)) notes.background = bug->about.story;
   add_status(saved, outcome, notes);
   ExitCode code = code_of(outcome, false);
-  if (notes.status && use == StepsUse::by_status && !is_of_finding) {
+  if (notes.status && !is_of_finding) {
     code = notes.status == TestStatus::pass ? ExitCode::met : ExitCode::violation;
   } else if (notes.status == TestStatus::pass && code != ExitCode::met) {
     notes.status.reset();  // The failed guarantee explains the exit code.
@@ -121,7 +121,7 @@ bool is_built_in_scenario(const std::string& run) {
   return !std::filesystem::exists(run, absent) && find_named_scenario(run) != nullptr;
 }
 
-Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, StepsUse use,
+Checked<ExitCode> show_steps(const ReplayRequest& request, const SavedRun& saved, StepsUse use,
                              const VerbContext& context) {
   const bool keep = !request.output.empty();
   const bool prints_race = use != StepsUse::files_only && !context.json && is_race(saved);
@@ -148,20 +148,19 @@ Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& save
   }
   if (use == StepsUse::files_only) return code_of(timed.outcome, false);
   if (prints_race) return print_race(saved, context);
-  if (!context.json) return print_steps(request, saved, timed.outcome, use, context);
+  if (!context.json) return print_steps(request, saved, timed.outcome, context);
   context.set_status(name_of(reports::answer_of(timed.outcome, {})));
   terminal.out << reports::outcome_json(timed.outcome, timed.wall);
   return code_of(timed.outcome, false);
 }
 
-Checked<ExitCode> show_steps(const ExplainRequest& request, StepsUse use,
-                             const VerbContext& context) {
+Checked<ExitCode> show_steps(const ReplayRequest& request, const VerbContext& context) {
   const Checked<SavedRun> saved = is_built_in_scenario(request.run)
                                       ? as_saved_run(*find_named_scenario(request.run))
                                       : load_run(request.run);
   if (!saved) return complain(saved.error());
   if (!is_race(*saved)) note_checkout(saved->scenario, request.run, context.terminal);
-  return show_steps(request, *saved, use, context);
+  return show_steps(request, *saved, StepsUse::printed, context);
 }
 
 }  // namespace lockstep

@@ -12,18 +12,13 @@ namespace lockstep {
 /// A file of the same name takes priority.
 bool is_built_in_scenario(const std::string& run);
 
-enum class StepsUse : std::uint8_t {
-  files_only,   // It prints nothing.
-  by_property,  // The lock's guarantees decide the exit code.
-  by_status     // The status of a run that is no finding decides it, as in `lockstep test`.
-};
+enum class StepsUse : std::uint8_t { files_only, printed };
 
 /// Writes the files that the request asks for, and prints the steps or their JSON.
-Checked<ExitCode> show_steps(const ExplainRequest& request, const SavedRun& saved, StepsUse use,
+Checked<ExitCode> show_steps(const ReplayRequest& request, const SavedRun& saved, StepsUse use,
                              const VerbContext& context);
 
 /// Loads the run that the request names, and then shows it.
-Checked<ExitCode> show_steps(const ExplainRequest& request, StepsUse use,
-                             const VerbContext& context);
+Checked<ExitCode> show_steps(const ReplayRequest& request, const VerbContext& context);
 
 }  // namespace lockstep

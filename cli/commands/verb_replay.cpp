@@ -144,7 +144,6 @@ void tell_json(const SavedOutcome& saved, const Outcome& now,
 }  // namespace
 
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
-  const ExplainRequest steps{request.run, request.exports, request.output};
   const bool freezes = !request.until.empty();
   if (!freezes && (!request.queries.empty() || !request.commands.empty() || request.wait)) {
     return wrong_usage("--query, --exec and --wait need a frozen run", {},
@@ -152,11 +151,10 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   }
   if (freezes && !request.exports.empty())
     return wrong_usage("--export needs the whole run", {}, "remove --until");
-  if (!freezes && is_built_in_scenario(request.run))
-    return show_steps(steps, StepsUse::by_status, context);
+  if (!freezes && is_built_in_scenario(request.run)) return show_steps(request, context);
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
-  if (!freezes && !has_saved_result(*saved)) return show_steps(steps, StepsUse::by_status, context);
+  if (!freezes && !has_saved_result(*saved)) return show_steps(request, context);
   note_checkout(saved->scenario, request.run, context.terminal);
   if (freezes) return freeze_run(request, saved->scenario, context);
   const Checked<SavedOutcome> before = load_outcome(*saved);
@@ -166,10 +164,10 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
   (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
   context.terminal.out << std::flush;
-  const bool shows_steps = !diverged && !context.json && !context.terminal.quiet;
+  const bool shows_steps = !context.json && !context.terminal.quiet;
   if (shows_steps || !request.output.empty() || !request.exports.empty()) {
-    const StepsUse use = shows_steps ? StepsUse::by_status : StepsUse::files_only;
-    if (Checked<ExitCode> shown = show_steps(steps, *saved, use, context); !shown) return shown;
+    const StepsUse use = shows_steps ? StepsUse::printed : StepsUse::files_only;
+    if (Checked<ExitCode> shown = show_steps(request, *saved, use, context); !shown) return shown;
   }
   if (!now.outcome.failure.empty()) return ExitCode::internal;
   return diverged ? ExitCode::diverged : ExitCode::met;

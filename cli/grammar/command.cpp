@@ -17,12 +17,6 @@ std::string Option::name() const {
   return '<' + value + '>';
 }
 
-std::vector<Command> CommandGroup::current_commands() const {
-  std::vector<Command> current = commands;
-  std::erase_if(current, [](const Command& one) { return !one.replacement.empty(); });
-  return current;
-}
-
 const std::vector<CommandGroup>& command_groups() {
   static const std::vector<CommandGroup> groups{
       start_commands(),   test_commands(),   debug_commands(), learn_commands(),
@@ -39,12 +33,6 @@ const std::vector<Command>& all_commands() {
     return commands;
   }();
   return all;
-}
-
-std::vector<Command> replaced_commands() {
-  std::vector<Command> replaced = all_commands();
-  std::erase_if(replaced, [](const Command& one) { return one.replacement.empty(); });
-  return replaced;
 }
 
 const Command* find_command(std::string_view name) {

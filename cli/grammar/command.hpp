@@ -93,17 +93,12 @@ struct Command {
   std::vector<Example> examples{};
   /// Makes `request` a request for this command, and returns the options that point into it.
   OptionGroups (*bind)(Request& request) = nullptr;
-  /// The command that now does its task. It keeps working, but help only names it.
-  std::string replacement{};
 };
 
 struct CommandGroup {
   std::string title;
   std::vector<Command> commands;
   bool is_brief = false;  // the overview shows only the names
-
-  /// Without those that have a replacement.
-  std::vector<Command> current_commands() const;
 };
 
 CommandGroup start_commands();
@@ -117,7 +112,6 @@ Command check_command();
 
 const std::vector<CommandGroup>& command_groups();
 const std::vector<Command>& all_commands();
-std::vector<Command> replaced_commands();
 /// Returns null for an unknown name.
 const Command* find_command(std::string_view name);
 

@@ -1,53 +1,8 @@
-// The commands that compare locks: compare, versus, envelope, matrix and libraries.
+// The commands that measure locks: envelope, matrix and libraries.
 #include "cli/grammar/shared_options.hpp"
 
 namespace lockstep::grammar {
 namespace {
-
-OptionGroup two_lock_arguments(std::string& a, std::string& b) {
-  return {
-      "Arguments",
-      {
-          Option{"", "A", &a, "The first lock, with optional settings, such as redlock:lease=3s"}
-              .required()
-              .listed_in({"locks"})
-              .path(),
-          Option{"", "B", &b, "The second lock, such as redlock:lease=30s,resource=unfenced"}
-              .required()
-              .listed_in({"locks"})
-              .path(),
-      }};
-}
-
-OptionGroups bind_compare(Request& request) {
-  auto& compare = request.verb.emplace<CompareRequest>();
-  return {
-      two_lock_arguments(compare.a, compare.b),
-      scenario_options(compare.scenario),
-      fault_options(compare.scenario),
-      {"Search",
-       {Option{"-n,--runs", "N", &compare.runs, "Runs per lock"}.range(1, max_runs / 1000),
-        workers_option(&compare.workers)}},
-      limit_options(compare.scenario),
-  };
-}
-
-OptionGroups bind_versus(Request& request) {
-  auto& versus = request.verb.emplace<VersusRequest>();
-  OptionGroup scenario = scenario_options(versus.scenario);
-  scenario.options.push_back(
-      Option{"--scenario", "SCENARIO", &versus.file,
-             "Use the faults, clients and seed of a built-in scenario or a scenario file"}
-          .listed_in({"scenarios"})
-          .path());
-  return {
-      two_lock_arguments(versus.a, versus.b),
-      scenario,
-      fault_options(versus.scenario),
-      {"Output", {output_option(versus.output, "both timelines (versus.html) and JSON")}},
-      limit_options(versus.scenario),
-  };
-}
 
 OptionGroups bind_envelope(Request& request) {
   auto& envelope = request.verb.emplace<EnvelopeRequest>();
@@ -149,24 +104,6 @@ CommandGroup compare_commands() {
   return {
       "Measure locks",
       {
-          {"compare",
-           "Compare the failure rates of two locks",
-           "Runs both locks, or two configurations of one lock, on the same seeds.",
-           {{"Compare two locks under power loss",
-             "lockstep compare redis-setpx redlock --faults power-loss"},
-            {"Compare two lease lengths",
-             "lockstep compare redlock:ttl=3s redlock:ttl=30s --faults pause"}},
-           bind_compare,
-           "lockstep test A B"},
-          {"versus",
-           "Show two locks side by side on one seed",
-           "Runs each lock once, and shows where the results differ.",
-           {{"Save both timelines on one page",
-             "lockstep versus redis-setpx redlock --faults power-loss -o versus"},
-            {"Try a known bug on another lock",
-             "lockstep versus redis-setpx zk-seq --scenario write-after-pause"}},
-           bind_versus,
-           "lockstep test A B"},
           {"envelope",
            "Find the safe range of two parameters",
            "Each parameter is a setting, such as the lease length, or the size of a fault, "

@@ -1,4 +1,4 @@
-// The commands that examine a saved run: explain, shrink, replay, odds and open.
+// The commands that examine a saved run: shrink, replay, odds and open.
 #include "cli/grammar/shared_options.hpp"
 
 namespace lockstep::grammar {
@@ -27,14 +27,6 @@ Option violated_property_option(std::string& property, std::string help) {
   return Option{"-p,--property", "NAME", &property, std::move(help)}
       .by_default("the first one violated")
       .listed_in({"properties"});
-}
-
-OptionGroups bind_explain(Request& request) {
-  auto& explain = request.verb.emplace<ExplainRequest>();
-  return {saved_run_argument(explain.run),
-          {"Output",
-           {output_option(explain.output, "the run and its HTML timeline"),
-            export_option(explain.exports)}}};
 }
 
 OptionGroups bind_shrink(Request& request) {
@@ -102,13 +94,6 @@ CommandGroup debug_commands() {
   return {
       "Debug a failure",
       {
-          {"explain",
-           "Show a saved run, message by message",
-           "Repeats the run with tracing on. To save a run, use `lockstep run LOCK -o out`.",
-           {{"Explain the run in out/", "lockstep explain out"},
-            {"Export its trace for Perfetto", "lockstep explain out --export perfetto=trace.json"}},
-           bind_explain,
-           "lockstep replay"},
           {"shrink",
            "Reduce a failing run to a minimal case",
            "Removes faults and clients, and simplifies settings, as long as the run still fails.",

@@ -1,4 +1,4 @@
-// The commands that test a lock: test, sweep, run and ci.
+// The commands that test a lock: test, sweep and run.
 #include "cli/grammar/shared_options.hpp"
 
 namespace lockstep::grammar {
@@ -120,20 +120,6 @@ OptionGroups bind_run(Request& request) {
   };
 }
 
-OptionGroups bind_ci(Request& request) {
-  auto& ci = request.verb.emplace<CiRequest>();
-  return {
-      {"Arguments", {Option{"", "FILE", &ci.file, "The file that defines the checks"}.path()}},
-      {"Search",
-       {budget_option(ci.budget, "the file's budget, or 60s"),
-        Option{"--fail-fast", "", &ci.fail_fast, "Stop at the first check that fails"},
-        workers_option(&ci.workers)}},
-      {"Output",
-       {output_option(ci.output, "the report of each check that has the mode `test`"),
-        junit_option(ci.junit), export_option(ci.exports)}},
-  };
-}
-
 }  // namespace
 
 CommandGroup test_commands() {
@@ -176,15 +162,6 @@ CommandGroup test_commands() {
              "lockstep run redlock --set lease=5s --clients 5"}},
            bind_run},
           check_command(),
-          {"ci",
-           "Run the checks in lockstep.json",
-           "Replays the saved failures of earlier runs first, and then tries new seeds. Without "
-           "that file, it runs `lockstep test`.",
-           {{"Run all checks", "lockstep ci"},
-            {"Limit the time, and write a report for the CI server",
-             "lockstep ci --budget 5m --junit results.xml"}},
-           bind_ci,
-           "lockstep test"},
       }};
 }
 

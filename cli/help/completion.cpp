@@ -50,7 +50,7 @@ class Completer {
       offer_argument();
     } else if (arguments_.empty()) {
       for (const grammar::CommandGroup& group : grammar::command_groups()) {
-        for (const grammar::Command& command : group.current_commands())
+        for (const grammar::Command& command : group.commands)
           offer(command.name, command.summary);
       }
     }

@@ -49,17 +49,6 @@ std::string usage_of(const grammar::Command& command) {
   return usage + " [OPTIONS]";
 }
 
-std::string description_of(const grammar::Command& command) {
-  if (command.replacement.empty()) return command.description;
-  return fmt::format("This command keeps working, but `{}` replaces it. {}", command.replacement,
-                     command.description);
-}
-
-std::string replaced_commands_text() {
-  return fmt::format("These older commands keep working: {}. Their help names what replaces them.",
-                     fmt::join(names_in(grammar::replaced_commands()), ", "));
-}
-
 std::vector<Section> option_sections(const grammar::Command& command) {
   Request defaults;
   std::vector<Section> sections;

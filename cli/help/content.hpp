@@ -12,10 +12,6 @@ inline constexpr const char* general_usage = "lockstep <COMMAND> [OPTIONS]";
 
 /// "lockstep run <LOCK> [OPTIONS]".
 std::string usage_of(const grammar::Command& command);
-/// Begins with the command's replacement, if it has one.
-std::string description_of(const grammar::Command& command);
-/// One sentence that names the commands which have a replacement.
-std::string replaced_commands_text();
 /// The command's arguments and options, without the global ones.
 std::vector<Section> option_sections(const grammar::Command& command);
 Section global_option_section();

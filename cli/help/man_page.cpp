@@ -81,7 +81,7 @@ std::vector<Term> common_options() {
 
 std::string roff_command(const grammar::Command& command, const std::vector<Term>& common) {
   std::string out = fmt::format(".SS {}\n{}.\n{}\n", roff(usage_of(command)), roff(command.summary),
-                                roff(description_of(command)));
+                                roff(command.description));
   std::vector<std::string> shared;
   for (const Term& term : option_terms(command)) {
     if (std::ranges::any_of(common, [&](const Term& other) { return same_term(term, other); })) {
@@ -130,7 +130,6 @@ std::string man_page(const std::string& version) {
       {{"",
         "",
         {{"lockstep.toml", "Describes your application for `lockstep test`."},
-         {"lockstep.json", "Defines the checks for `lockstep ci`."},
          {"lockstep-findings/", "The findings that `lockstep test` has saved, and tries first."},
          {"scenario.toml", "Holds all inputs of a saved run, in its output directory."}}}});
   out += ".SH EXAMPLES\n" + roff_examples(first_examples());

@@ -56,24 +56,23 @@ std::string all_commands_help(const Terminal& terminal) {
   for (const grammar::CommandGroup& group : grammar::command_groups()) {
     if (group.is_brief) {
       const std::string names =
-          fmt::format("{}", fmt::join(names_in(group.current_commands()), ", "));
+          fmt::format("{}", fmt::join(names_in(group.commands), ", "));
       brief_groups += terminal.paint(padded(group.title + ':', names_column), "1");
       brief_groups += wrapped(names, names_column, terminal.width) + '\n';
       continue;
     }
     sections.push_back({group.title});
-    for (const grammar::Command& command : group.current_commands())
+    for (const grammar::Command& command : group.commands)
       sections.back().terms.push_back({command.name, command.summary});
   }
   const std::string out = help_header(help::tagline, help::general_usage, terminal);
-  return out + fmt::format("{}\n{}\n{}", format_sections(sections, terminal), brief_groups,
-                           help::format_sections({{"", help::replaced_commands_text()}}, terminal));
+  return out + fmt::format("{}\n{}", format_sections(sections, terminal), brief_groups);
 }
 
 std::string command_help(const grammar::Command& command, const Terminal& terminal) {
   std::string out = help_header(command.summary, help::usage_of(command), terminal);
   out += help::format_sections(
-      {help::Section{"", help::description_of(command)}, help::Section{"Examples"}}, terminal);
+      {help::Section{"", command.description}, help::Section{"Examples"}}, terminal);
   for (const grammar::Example& example : command.examples) {
     out += "  # ";
     for (const char c : wrapped(example.purpose, 0, terminal.width - 4)) {

@@ -56,7 +56,7 @@ Checked<Scenario> scenario_of_deployment(const std::string& path,
   if (!fs::exists(file, absent)) {
     return wrong_usage("nothing to test: there is no lockstep.toml in this directory", {},
                        fs::exists("lockstep.json", absent)
-                           ? "run the checks of lockstep.json with: lockstep ci"
+                           ? "convert the checks in lockstep.json with: lockstep init"
                            : "name a lock or a program, or draft the file with: lockstep init");
   }
   const FileResult<std::string> text = read_deployment_text(file);

@@ -150,24 +150,6 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
                      advice);
 }
 
-/// Puts another lock into a scenario. It keeps the settings that it knows.
-Checked<void> replace_lock(Scenario& scenario, const std::string& lock) {
-  const Backend* backend = find_backend(lock);
-  if (backend == nullptr) {
-    return unknown_lock(fmt::format("unknown lock \"{}\"", lock), lock, names_in(all_backends()));
-  }
-  Settings kept;
-  for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
-    for (const Parameter& parameter : backend->parameters) {
-      const bool fits = parameter.fallback.index() == entry.value.index();
-      if (parameter.name == entry.name && fits) kept.put(entry.name, entry.value);
-    }
-  }
-  scenario.lock = lock;
-  scenario.lock_settings = std::move(kept);
-  return {};
-}
-
 Checked<void> apply_names(Scenario& scenario, const ScenarioRequest& request) {
   if (request.workload) scenario.workload = *request.workload;
   if (find_workload(scenario.workload) == nullptr) {
@@ -342,9 +324,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
   request.faults = drawn_faults(request.faults);
   Checked<Scenario> scenario = starting_point(request);
   if (!scenario) return complain(scenario.error());
-  Checked<void> ok;
-  if (!request.instead.empty()) ok = replace_lock(*scenario, request.instead);
-  if (ok) ok = apply(*scenario, request);
+  Checked<void> ok = apply(*scenario, request);
   if (ok) ok = check_deployment(*scenario, request.lock);
   if (ok) ok = apply_long_work(*scenario, request);
   if (ok) ok = check_faults(request.faults);
@@ -376,29 +356,6 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
     options.fault_every = *every;
   }
   return options;
-}
-
-ScenarioRequest side_of(const ScenarioRequest& common, const std::string& word) {
-  ScenarioRequest side = common;
-  const std::size_t colon = word.find(':');
-  side.lock = word.substr(0, colon);
-  std::string rest = colon == std::string::npos ? "" : word.substr(colon + 1);
-  while (!rest.empty()) {
-    const std::size_t comma = rest.find(',');
-    const std::string setting = rest.substr(0, comma);
-    rest = comma == std::string::npos ? "" : rest.substr(comma + 1);
-    const std::string value = setting.substr(std::min(setting.find('=') + 1, setting.size()));
-    if (setting.starts_with("resource=")) {
-      side.resource = value;
-    } else if (setting.starts_with("clients=")) {
-      side.clients = value;
-    } else if (setting.starts_with("workload=")) {
-      side.workload = value;
-    } else {
-      side.settings.push_back(setting);
-    }
-  }
-  return side;
 }
 
 Bounds bounds_of(const ScenarioRequest& request) {

@@ -39,11 +39,6 @@ CommandPaths paths_of(const Command& command) {
   if constexpr (requires { command.targets; })
     paths.inputs.insert(paths.inputs.end(), command.targets.begin(), command.targets.end());
   if constexpr (requires { command.campaign; }) paths.inputs.emplace_back(command.campaign);
-  if constexpr (requires { command.a; }) {
-    for (const std::string& side : {command.a, command.b}) {
-      paths.inputs.emplace_back(side.substr(0, side.find(':')));
-    }
-  }
   if constexpr (requires { command.run; }) {
     paths.inputs.emplace_back(command.run);
     paths.inputs.push_back(fs::path(command.run) / "scenario.toml");

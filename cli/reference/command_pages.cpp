@@ -11,7 +11,7 @@ namespace {
 std::string command_page(const grammar::Command& command) {
   std::string out = page_title("lockstep " + command.name) + paragraph(command.summary + '.');
   out += fmt::format("\n```text\n{}\n```\n", help::usage_of(command));
-  out += paragraph(help::description_of(command)) + heading(2, "Examples");
+  out += paragraph(command.description) + heading(2, "Examples");
   for (const grammar::Example& example : command.examples) {
     out += paragraph(example.purpose + ':') + fmt::format("\n```sh\n{}\n```\n", example.command);
   }
@@ -33,15 +33,10 @@ std::vector<OutputFile> command_pages() {
       page_title("Commands") + fmt::format("\n```text\n{}\n```\n", help::general_usage);
   for (const grammar::CommandGroup& group : grammar::command_groups()) {
     std::vector<Cells> rows;
-    for (const grammar::Command& command : group.current_commands())
+    for (const grammar::Command& command : group.commands)
       rows.push_back({link_to(command), prose(command.summary)});
     index += heading(2, group.title) + table({"Command", "Purpose"}, rows);
   }
-  std::vector<Cells> replaced;
-  for (const grammar::Command& command : grammar::replaced_commands())
-    replaced.push_back({link_to(command), code(command.replacement)});
-  index += heading(2, "Older commands") + paragraph("These commands keep working.") +
-           table({"Command", "Use instead"}, replaced);
   for (const grammar::Command& command : grammar::all_commands())
     pages.push_back({fmt::format("commands/{}.md", command.name), command_page(command)});
   index += section_blocks({help::global_option_section()}, 2, {"Option", "Description"});

@@ -121,15 +121,12 @@ OutputFile file_formats_page() {
       "A scenario is a TOML file with all inputs of one run. `lockstep run LOCK -o DIR` saves one, "
       "and `lockstep run FILE` runs it. Its JSON Schema is `scenario.schema.json`.",
       schema_files::scenario_schema_json);
-  add("lockstep.json",
-      "This file defines the checks for `lockstep ci`. Its JSON Schema is `lockstep.schema.json`.",
-      schema_files::lockstep_schema_json);
   add("lockstep.toml",
       "This file describes what `lockstep test` tests, and the accepted risks. `lockstep init` "
       "drafts one. Its JSON Schema is `deployment.schema.json`.",
       schema_files::deployment_schema_json);
   add("JSON output of a run",
-      "`run` and `explain` print this object with `--json`, and save it as `outcome.json`. Its "
+      "`run` prints this object with `--json`, and saves it as `outcome.json`. Its "
       "JSON Schema is `outcome.schema.json`.",
       schema_files::outcome_schema_json);
   add("JSON output of other commands",

@@ -19,7 +19,7 @@ These pages are generated from the program. In a terminal, use `lockstep help` a
 | [Properties](properties.md) | What Lockstep checks, and the models for histories |
 | [Scenarios](scenarios.md) | Known bugs and their fixes |
 | [Exit codes and statuses](exit-codes.md) | What a result means |
-| [File formats](file-formats.md) | Scenario files, lockstep.json, lockstep.toml and JSON output |
+| [File formats](file-formats.md) | Scenario files, lockstep.toml and JSON output |
 )";
 
 }  // namespace

@@ -136,27 +136,22 @@ std::string filled(std::string_view text, const std::string& what, const std::st
 struct Sources {
   std::string_view code;
   std::string_view test;
-  std::string_view checks;  // its lockstep.json; empty: nothing for `lockstep ci` to check
+  std::string_view project;  // its lockstep.toml; empty if it adds nothing to `lockstep test`
   std::string_view readme = templates::readme_md;
+  bool accepts_risks = true;  // in the workflow
 };
 
-/// A lock is tested with `lockstep test`, and other plugins with `lockstep ci` if they have checks.
-std::string ci_file(const Ground* lock, std::string_view checks) {
+std::string ci_file(const Sources& sources) {
   std::string text = with_release(std::string(templates::ci_yml));
   const auto remove_line = [&text](std::string_view part) {
     const std::size_t from = text.rfind('\n', text.find(part)) + 1;
     text.erase(from, text.find('\n', from) + 1 - from);
   };
-  if (checks.empty()) {
-    remove_line("lockstep ci ");
-    remove_line("corpus");
-  }
-  if (lock == nullptr) {
+  if (sources.project.empty()) {
     remove_line("lockstep test ");
     remove_line("lockstep-findings");
-  } else if (!lock->is_bug) {
-    replace_all(text, " --accept risks", "");
   }
+  if (!sources.accepts_risks) replace_all(text, " --accept risks", "");
   return text;
 }
 
@@ -172,17 +167,17 @@ std::vector<OutputFile> project_of_program(const std::string& name) {
 Checked<Sources> sources_of(const std::string& what, const std::string& on) {
   if (what == "workload") {
     return Sources{templates::workload_cpp, templates::workload_test_cpp,
-                   templates::workload_checks_json};
+                   templates::workload_toml};
   }
   if (what == "fault") {
-    return Sources{templates::fault_cpp, templates::fault_test_cpp, templates::fault_checks_json};
+    return Sources{templates::fault_cpp, templates::fault_test_cpp, templates::fault_toml};
   }
   if (what == "model") {
     return Sources{templates::model_cpp, templates::model_test_cpp, {}, templates::model_readme_md};
   }
   if (what != "lock") {
-    const std::vector<std::string> known{"app",     "example",  "server", "workers", "lock",
-                                         "program", "workload", "fault",  "model"};
+    const std::vector<std::string> known{"example", "server",   "workers", "lock",
+                                         "program", "workload", "fault",   "model"};
     const std::string near = did_you_mean(what, known);
     return wrong_usage(fmt::format("there is no project template \"{}\"", what), {},
                        near.empty() ? fmt::format("use one of: {}", fmt::join(known, ", ")) : near);
@@ -194,8 +189,8 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
         fmt::format("there is no lock template for the backend \"{}\"", on), "--on " + on,
         near.empty() ? fmt::format("use one of: {}", fmt::join(grounds(), ", ")) : near);
   }
-  return Sources{ground->file, templates::lock_test_cpp, {},
-                 templates::lock_readme_md};
+  return Sources{ground->file, templates::lock_test_cpp, templates::lock_toml,
+                 templates::lock_readme_md, ground->is_bug};
 }
 
 }  // namespace
@@ -212,17 +207,16 @@ Checked<std::vector<OutputFile>> new_project(const std::string& what, const std:
   if (what == "program") return project_of_program(name);
   const Checked<Sources> sources = sources_of(what, on);
   if (!sources) return complain(sources.error());
-  const Ground* lock = what == "lock" ? find_ground(on) : nullptr;
   const auto fill = [&](std::string_view text) { return filled(text, what, name); };
   std::vector<OutputFile> files{
       {fill("my_lock.cpp"), fill(sources->code)},
       {fill("my_lock_test.cpp"), fill(sources->test)},
       {"CMakeLists.txt", fill(templates::project_cmake)},
       {"README.md", fill(sources->readme)},
-      {".github/workflows/lockstep.yml", fill(ci_file(lock, sources->checks))},
+      {".github/workflows/lockstep.yml", fill(ci_file(*sources))},
       {".gitignore", "/build/\n/out/\n"},
   };
-  if (!sources->checks.empty()) files.push_back({"lockstep.json", fill(sources->checks)});
+  if (!sources->project.empty()) files.push_back({"lockstep.toml", fill(sources->project)});
   return files;
 }
 

@@ -59,7 +59,7 @@ class Work {
     sweeping.stride = job_.shard.count;
     sweeping.runs = runs_of(job_.shard, job_.runs);
     if (job_.keep_failures) {
-      sweeping.note = job_.note ? job_.note : [](const Outcome& o) { return pattern_note(o); };
+      sweeping.note = [](const Outcome& o) { return pattern_note(o); };
       sweeping.done = [&](const RunDone& run) { add_failure(failures_, failure_of(run)); };
     }
     announce("");
@@ -135,7 +135,7 @@ class Work {
   void announce(const std::string& more) {
     if (terminal_.quiet || !job_.announces_seeds) return;
     const std::uint64_t first = job_.options.base.seed;
-    std::string text = job_.name.empty() ? std::string() : job_.name + ": ";
+    std::string text;
     text += job_.runs >= without_end ? fmt::format("seeds from {}", first)
             : job_.runs == 1         ? fmt::format("seed {}", first)
                                      : fmt::format("seeds {} to {}", first, first + job_.runs - 1);

@@ -18,7 +18,6 @@ namespace lockstep {
 
 /// What to do, checked.
 struct SweepJob {
-  std::string name{};  // told before its seeds; empty: it has none
   DrawOptions options;
   std::string strategy = "swarm";
   std::uint64_t runs = 1000;  // of all shards together
@@ -34,8 +33,6 @@ struct SweepJob {
   std::string campaign{};  // its file; empty: none
   bool resume = false;
   bool keep_failures = false;  // FinishedSweep::failures
-  /// What FinishedSweep::failures groups runs by; empty: pattern_note of each run.
-  std::function<std::string(const Outcome&)> note{};
   std::vector<std::string> required{};  // the properties that decide the exit code
   bool announces_seeds = true;          // prints the range of seeds on stderr before the first run
 };

@@ -70,26 +70,4 @@ std::string per_million(const Odds& odds, const std::string& of_what) {
                      of_what, rough_low(odds.low * 1e6), rough_high(odds.high * 1e6));
 }
 
-Difference difference_of(const Pairs& pairs) {
-  Difference difference;
-  if (pairs.total() == 0) return difference;
-  const auto n = static_cast<double>(pairs.total());
-  const auto a = static_cast<double>(pairs.only_a);
-  const auto b = static_cast<double>(pairs.only_b);
-  difference.estimate = (a - b) / n;
-  const double adjusted_a = (a + 1) / (n + 2);
-  const double adjusted_b = (b + 1) / (n + 2);
-  const double middle = adjusted_a - adjusted_b;
-  constexpr double z = 1.959963984540054;  // of 95 %
-  const double reach = z * std::sqrt((adjusted_a + adjusted_b - middle * middle) / (n + 2));
-  difference.low = std::max(-1.0, middle - reach);
-  difference.high = std::min(1.0, middle + reach);
-  const double unequal = a + b;
-  if (unequal > 0) {
-    const Binomial fair(unequal, 0.5);
-    difference.p = std::min(1.0, 2 * boost::math::cdf(fair, std::min(a, b)));
-  }
-  return difference;
-}
-
 }  // namespace lockstep

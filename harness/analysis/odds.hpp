@@ -28,23 +28,4 @@ std::string percent(const Odds& odds);
 /// "12 per million holds (4.1 to 30)"; "under 30 per million holds" without a hit.
 std::string per_million(const Odds& odds, const std::string& of_what);
 
-/// What became of the same seeds under A and under B.
-struct Pairs {
-  std::uint64_t both = 0;
-  std::uint64_t only_a = 0;
-  std::uint64_t only_b = 0;
-  std::uint64_t neither = 0;
-
-  std::uint64_t total() const { return both + only_a + only_b + neither; }
-};
-
-/// How much likelier it is under A than under B.
-struct Difference {
-  double estimate = 0;
-  double low = 0;  // 95 %: Bonett and Price, adjusted Wald interval for paired shares (2012)
-  double high = 0;
-  double p = 1;  // that chance alone does this, both being equal: McNemar's exact test, two-sided
-};
-Difference difference_of(const Pairs& pairs);
-
 }  // namespace lockstep

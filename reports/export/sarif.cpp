@@ -33,7 +33,7 @@ void write_tool(JsonWriter& json, const CheckSuite& suite) {
   json.end().end().end();
 }
 
-/// A check of `lockstep ci` passes with a remark if an unguaranteed property was violated.
+/// An accepted risk is such a pass.
 bool is_pass_with_remark(const CheckCase& one) {
   return result_of(one) == CheckResult::pass && !one.remark.empty();
 }

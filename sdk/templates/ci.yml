@@ -11,8 +11,7 @@ jobs:
       - uses: OWNER/lockstep@vVERSION  # OWNER: the owner of Lockstep's repository
       - run: cmake -B build && cmake --build build
       - run: ctest --test-dir build --output-on-failure
-      - run: lockstep test --plugin build/libmy_lock.so my-lock --accept risks --junit build/lockstep.xml
-      - run: lockstep ci --plugin build/libmy_lock.so --junit build/lockstep.xml
+      - run: lockstep test --accept risks --junit build/lockstep.xml
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
@@ -21,4 +20,3 @@ jobs:
             build/lockstep-failures
             build/lockstep.xml
             lockstep-findings
-            corpus

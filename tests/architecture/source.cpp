@@ -38,8 +38,7 @@ std::vector<Source> read_sources(const std::string& root) {
     for (const auto& entry : fs::recursive_directory_iterator(top)) {
       const auto extension = entry.path().extension();
       std::string path = entry.path().lexically_relative(root).generic_string();
-      const bool of_a_release = path.starts_with("tests/released/");  // kept as it was
-      if (of_a_release || (extension != ".hpp" && extension != ".cpp")) continue;
+      if (extension != ".hpp" && extension != ".cpp") continue;
       sources.push_back(make_source(std::move(path), read_file(entry.path().string())));
     }
   }

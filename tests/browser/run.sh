@@ -29,10 +29,6 @@ rm -rf "${folder:?}/lesson"
 "$lockstep" lesson the-pause-and-the-late-write -o "$folder/lesson" >/dev/null
 rm -rf "${folder:?}/tested"
 "$lockstep" test redis-setpx-del --quick -q -o "$folder/tested" >/dev/null || [[ $? == 1 ]]
-rm -rf "${folder:?}/versus"
-"$lockstep" versus redis-setpx redis-fence-atomic:resource=fence-all --scenario write-after-pause -q \
-  -o "$folder/versus" >/dev/null
-cp "$folder/versus/versus.html" "$folder/versus.html"
 rm -rf "${folder:?}/campaign"
 "$lockstep" sweep redis-setpx --faults pause --runs 100 -q --expect violation \
   -o "$folder/campaign" >/dev/null

@@ -59,15 +59,6 @@ TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
   }
 }
 
-TEST_F(NoFalsePass, ACheckThatNamesAnUntestedPropertyIsUnknown) {
-  const std::string checks = file("lockstep.json", R"({"schema_version": 1, "checks": [
-      {"name": "tokens", "lock": "redis-setpx", "runs": 3, "expect": "safe",
-       "properties": ["token-order"]}]})");
-  const Ran ran = lockstep_with({"ci", checks});
-  EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;
-  EXPECT_THAT(ran.out, testing::HasSubstr("token-order was not tested"));
-}
-
 TEST_F(NoFalsePass, OtherSearchesDoNotPassAnUntestedProperty) {
   EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--faults", "1", "--kinds", "crash",
                            "--property", "token-order"})
@@ -77,10 +68,6 @@ TEST_F(NoFalsePass, OtherSearchesDoNotPassAnUntestedProperty) {
                            "--columns", "2", "--seeds", "2", "--property=token-order"})
                 .code,
             ExitCode::undecided);
-  EXPECT_THAT(lockstep_with({"compare", "redis-setpx", "redis-fence-atomic", "--runs", "3"}).out,
-              testing::HasSubstr("not tested for A: token-order"));
-  EXPECT_THAT(lockstep_with({"versus", "redis-setpx", "redis-fence-atomic"}).out,
-              testing::ContainsRegex("token-order +NOT TESTED +PASS"));
 }
 
 class ProgramEvidence : public ScratchFolder {

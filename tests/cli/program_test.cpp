@@ -46,16 +46,6 @@ TEST_F(Program, ADivergedReplayNamesTheEnvironmentVariable) {
   EXPECT_EQ(fixed.code, ExitCode::met) << fixed.out << fixed.err;
 }
 
-TEST_F(Program, CanBeCheckedInCi) {
-  const std::string worker = file("worker.sh", both_at_once);
-  const std::string checks =
-      file("lockstep.json", R"({"checks": [{"name": "two", "expect": "violation", "runs": 2,
-                                "settings": {"service": "none"}, "lock": ")" +
-                                worker + "\"}]}");
-  const Ran ran = lockstep_with({"ci", checks, "-q"});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-}
-
 TEST_F(Program, ANewOneComesWithItsChecks) {
   const Ran ran = lockstep_with({"new", "program", "my-mail", "-o", path("mail")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;

@@ -34,20 +34,6 @@ TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {
   expect_cli_golden("sweep/page", mask_numbers(visible_text(page)));
 }
 
-TEST_F(Untested, VersusLabelsAMetricAsAMetric) {
-  const Ran ran =
-      lockstep_with({"versus", "redis-fence-atomic", "redis-fence-atomic:resource=fence-all",
-                     "--faults", "pause", "-o", path("vs")});
-  EXPECT_THAT(ran.out, testing::ContainsRegex("INFO +loss-detection\n +A +client-"));
-  EXPECT_THAT(content(path("vs/versus.html")), HasSubstr("loss-detection</code></th><td>client-"));
-}
-
-TEST_F(Untested, VersusWarnsOfAFaultThatWasNeverInjected) {
-  const Ran ran =
-      lockstep_with({"versus", "redis-setpx", "pg-xact", "--faults", "pause", "--duration", "1s"});
-  EXPECT_THAT(ran.out, HasSubstr("warning: B: the fault pause was never injected"));
-}
-
 TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {
   const auto drawn = [](const std::string& flag) {
     return lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",

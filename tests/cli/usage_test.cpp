@@ -70,7 +70,7 @@ TEST(Usage, AFileWithoutANameIsRefusedAsNothingWouldBeWritten) {
       {"sweep", "redis-setpx", "--junit", ""},
       {"sweep", "redis-setpx", "--campaign", ""},
       {"sweep", "redis-setpx", "--export", "junit=", "-o", "out/of-nobody"},
-      {"ci", "--junit", ""},
+      {"test", "--junit", ""},
       {"merge", "", "a.sqlite"}};
   std::string errors;
   for (const std::vector<std::string>& words : all) {
@@ -184,7 +184,7 @@ TEST(Usage, AnInterruptedEnvelopeIsDrawnWhereItWasMeasured) {
 }
 
 TEST(Usage, ARunThatIsNotThereIsToldWithHowOneIsSaved) {
-  for (const char* verb : {"shrink", "odds", "replay", "explain"}) {
+  for (const char* verb : {"shrink", "odds", "replay"}) {
     const Ran ran = lockstep_with({verb, "no/such/run"});
     EXPECT_EQ(ran.code, ExitCode::bad_file) << verb;
     EXPECT_THAT(ran.err, testing::HasSubstr("lockstep test -o DIR")) << verb;

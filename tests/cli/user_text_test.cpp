@@ -36,14 +36,13 @@ TEST_F(UserText, InAPathIsNeverPrintedRaw) {
   const std::string out = path("out" + odd);
   const std::vector<std::vector<std::string>> commands = {
       {"run", "write-after-pause", "-o", run},
-      {"explain", run, "-o", out},
+      {"replay", run, "-o", out},
       {"shrink", run, "-o", out},
       {"odds", run, "--futures", "1", "-o", out},
       {"sweep", run + "/scenario.toml", "-n", "2", "--campaign", campaign, "-o", out},
       {"campaign", campaign, "-o", out},
       {"merge", path("merged" + odd), campaign},
       {"check", log, "-o", out},
-      {"versus", "redis-setpx", "redlock", "-d", "2s", "-o", out},
       {"lesson", "the-pause-and-the-late-write", "-o", out},
       {"demo", "-o", out},
       {"new", "program", "mine", "-o", path("new" + odd)},

@@ -7,9 +7,7 @@
 #include <set>
 
 #include "tests/docs/command_runner.hpp"
-#include "tests/docs/json_fields.hpp"
 #include "tests/docs/page.hpp"
-#include "tests/docs/released_wording.hpp"
 #include "tests/support/sample.hpp"
 
 namespace lockstep::pages {
@@ -38,10 +36,7 @@ std::vector<std::string> pages_where(bool (*predicate)(const std::string& page))
   for (const std::string directory : {"docs", "tests/released"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / directory)) {
       const std::string path = entry.path().lexically_relative(root).string();
-      // The README of a saved project was written by `lockstep new`, which has its own tests.
-      if (path.ends_with(".md") && path.find("/projects/") == std::string::npos) {
-        found.push_back(path);
-      }
+      if (path.ends_with(".md")) found.push_back(path);
     }
   }
   std::erase_if(found, [&](const std::string& page) { return !predicate(read_file(root / page)); });
@@ -110,24 +105,16 @@ TEST_P(Commands, RunAsDocumented) {
       // It needs the published libraries, so tests/cli/libraries/ runs it.
       EXPECT_EQ(check_lockstep_usage(step.command), "");
     } else if (!needs_other_machines(step.command)) {
-      const Said result =
-          runner.run(limit_runs(with_files ? with_released_detail(step.command) : step.command));
+      const Said result = runner.run(limit_runs(step.command));
       const std::string announced = "exit code " + std::to_string(result.code);
       ASSERT_TRUE(is_acceptable_exit(step.command, result.code) ||
                   step.command.find(announced) != std::string::npos)
           << announced << "\n"
           << result.text;
-      const auto expected = with_files ? in_current_wording(step.lines) : step.lines;
-      EXPECT_EQ(expected.empty() ? "" : output_mismatch(expected, result.text), "");
+      EXPECT_EQ(step.lines.empty() ? "" : output_mismatch(step.lines, result.text), "");
       if (is_tutorial)
         expect_suggestions_work(result.text, read_file(root / GetParam()), runner, suggestions);
     }
-  }
-  // Such a page regenerates those files in again/. Their JSON must keep every released field.
-  for (const std::string& file : json_files(runner.start_directory() / "again")) {
-    const std::string now = read_file(runner.start_directory() / "again" / file);
-    EXPECT_THAT(missing_fields(read_file(runner.start_directory() / file), now), testing::IsEmpty())
-        << file;
   }
 }
 
@@ -135,11 +122,6 @@ TEST(SuggestedCommands, AreFoundWithTheirDirectoryAndContinuationLines) {
   EXPECT_THAT(suggested_commands("Reproduce  lockstep test a \\\n    --quick\n"
                                  "which fails `lockstep test`\n  cd shop\n  lockstep test\n"),
               testing::ElementsAre("lockstep test a --quick", "  cd shop && lockstep test"));
-}
-
-TEST(Released, AMissingOrRetypedFieldIsReported) {
-  EXPECT_THAT(missing_fields(R"({"a": [{"b": 1}, {"c": "x"}]})", R"({"a": [{"c": 1, "b": 2}]})"),
-              testing::ElementsAre(".a[].c: string"));
 }
 
 INSTANTIATE_TEST_SUITE_P(Pages, Commands, testing::ValuesIn(pages_where(has_steps<false>)),

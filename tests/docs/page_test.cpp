@@ -35,8 +35,8 @@ TEST(Page, AFileMarkerMakesABlockAFile) {
 
 TEST(Page, FindsCommandsInInlineCodeAndScripts) {
   EXPECT_THAT(mentions_in("Say `lockstep run LOCK`, as lockstep does.\n"
-                          "```yaml\n      - run: ls\n        lockstep ci -q\n```\n"),
-              ElementsAre("lockstep run LOCK", "lockstep ci -q"));
+                          "```yaml\n      - run: ls\n        lockstep test -q\n```\n"),
+              ElementsAre("lockstep run LOCK", "lockstep test -q"));
 }
 
 TEST(Page, TheOutputMustMatchEveryExpectedLine) {

@@ -143,23 +143,12 @@ TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
       "lockstep sweep redlock --faults pause,clock-jump,partition -n 120 -q -o X --campaign "
       "x.sqlite");
   EXPECT_EQ(swept.code, 1) << swept.text;
-  EXPECT_EQ(type("lockstep explain X").code, 1);
-  EXPECT_EQ(type("lockstep explain X/first.belief-exclusion.toml").code, 1);
-  EXPECT_EQ(type("lockstep explain X/failure.1.toml").code, 1);
+  EXPECT_EQ(type("lockstep run X").code, 1);
+  EXPECT_EQ(type("lockstep replay X/first.belief-exclusion.toml").code, 1);
+  EXPECT_EQ(type("lockstep replay X/failure.1.toml").code, 1);
   EXPECT_EQ(type("lockstep shrink X -p belief-exclusion -q").code, 0);
   const Said told = type("lockstep campaign x.sqlite");
   EXPECT_EQ(type(after("Reproduce  ", told.text)).code, 1) << told.text;
-}
-
-TEST_F(Pasted, SLOW_CiTellsWhereToLook) {
-  const Said checked = type(
-      "mkdir 'my checks'; echo '{\"schema_version\": 1, \"checks\": [{\"name\": \"two\", \"lock\": "
-      "\"redis-setpx\", \"faults\": [\"pause\", \"crash\"], \"runs\": 8, \"expect\": "
-      "\"safe\"}]}' > 'my checks/lockstep.json'; lockstep ci 'my checks/lockstep.json' -q");
-  EXPECT_EQ(checked.code, 1) << checked.text;
-  const std::string command = "lockstep replay" + after("lockstep replay", checked.text);
-  EXPECT_THAT(command, HasSubstr("'my checks/corpus/"));
-  EXPECT_EQ(type(command).code, 1) << command;
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ TEST(PlugIn, ASweepGivesTheSameDigestWithAnyNumberOfWorkers) {
   EXPECT_EQ(digest(one), digest(two));
 }
 
-TEST(PlugIn, ARunIsKeptReplayedAndExplained) {
+TEST(PlugIn, ARunIsKeptAndReplayed) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-plug-in-run";
   std::filesystem::remove_all(folder);
   const std::string seed = std::string("my-lock --swarm --seed 1 --expect violation") + pauses;
@@ -86,7 +86,7 @@ TEST(PlugIn, ARunIsKeptReplayedAndExplained) {
   EXPECT_TRUE(std::filesystem::exists(folder / "timeline.html"));
   EXPECT_THAT(with_plugin("template_redis", "replay", folder.string()).text,
               HasSubstr("reproduced: digest"));
-  const Said told = with_plugin("template_redis", "explain", folder.string());
+  const Said told = with_plugin("template_redis", "replay", folder.string());
   EXPECT_THAT(told.text, HasSubstr("BUG  my-lock: "));
   std::filesystem::remove_all(folder);
 }
@@ -247,10 +247,7 @@ TEST(Mischief, ALeakIsGivenUpAfterTheMemoryThatItMayUse) {
   expect_gives_up("leaks", "--max-memory 256");
 }
 
-TEST(Mischief, EndsNoComparisonAndNoEnvelope) {
-  const Said compared = with_plugin("mischief", "compare", "obedient crashes --runs 3");
-  EXPECT_EQ(compared.code, 70) << compared.text;
-  EXPECT_THAT(compared.text, HasSubstr("3 runs stopped by an error"));
+TEST(Mischief, EndsNoEnvelope) {
   const Said measured =
       with_plugin("mischief", "envelope",
                   "crashes --x pause=0..2s --y drift=0..10% --seeds 1 --columns 2 --json -q");
@@ -263,16 +260,11 @@ TEST(Mischief, EndsNoComparisonAndNoEnvelope) {
   }
 }
 
-TEST(Mischief, IsToldByTheExitCodesOfComparisonsAndEnvelopes) {
+TEST(Mischief, IsToldByTheExitCodesOfEnvelopes) {
   for (const auto& [lock, code, what] :
        {std::tuple("throws", 70, "the release has thrown"),
         std::tuple("draws-from-rand", 3, "could not be reproduced: seed 1"),
         std::tuple("floods --max-events 20000", 2, "gave up after 20000 events")}) {
-    const std::string line = std::string("redis-setpx ") + lock + " -d 20s --runs 3";
-    const Said compared = with_plugin("mischief", "compare", line);
-    EXPECT_EQ(compared.code, code) << compared.text;
-    EXPECT_THAT(compared.text, HasSubstr(std::string("first for ") +
-                                         std::string(lock).substr(0, std::string(lock).find(' '))));
     const Said measured = with_plugin(
         "mischief", "envelope",
         std::string(lock) + " -d 20s --x pause=0..2s --y drift=0..10% --seeds 1 --columns 1");
@@ -318,51 +310,6 @@ TEST(Mischief, SLOW_EveryKindOfItEndsItsOwnRunsAlone) {
         std::pair("prints", 2), std::pair("draws-from-rand", 3), std::pair("reads-the-clock", 3)}) {
     EXPECT_EQ(mischief_sweep(std::string(line) + " --runs 2", code).at("runs"), 2) << line;
   }
-}
-
-// In CI
-
-TEST(Ci, SLOW_APluginsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
-  const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-new-for-ci";
-  std::filesystem::remove_all(folder);
-  const std::string file = (folder / "lockstep.json").string();
-  std::filesystem::create_directories(folder);
-  std::filesystem::copy_file(LOCKSTEP_SOURCE_DIR "/tests/sdk/lock_checks.json", file);
-  const Said met = with_plugin("template_redis", "ci", file);
-  EXPECT_EQ(met.code, 0) << met.text;
-  EXPECT_THAT(met.text, HasSubstr("PASS     no-faults: 200 runs"));
-  EXPECT_THAT(met.text, HasSubstr("PASS     known-bug: fails as expected"));
-  EXPECT_FALSE(std::filesystem::exists(folder / "corpus"));
-  // redis-setpx is this lock with its gap closed, and promises as little of late writes.
-  const std::string closed = (folder / "closed.json").string();
-  shell("sed 's/my-lock/redis-setpx/; s/[25]00/30/' " + file + " > " + closed);
-  const Said mended = with_plugin("template_redis", "ci", closed);
-  EXPECT_EQ(mended.code, 1) << mended.text;
-  EXPECT_THAT(mended.text, HasSubstr("FAIL     known-bug"));
-  shell("sed -i 's/\"violation\"/\"safe\"/; s/release-rights/belief-exclusion/; s/500/5/' " + file);
-  const Said broken = with_plugin("template_redis", "ci", file);
-  EXPECT_EQ(broken.code, 1) << broken.text;
-  EXPECT_THAT(broken.text, HasSubstr("FAIL     known-bug: belief-exclusion is violated in"));
-  const Said again = with_plugin("template_redis", "ci", file);
-  EXPECT_THAT(again.text, testing::StartsWith("FAIL     known-bug/belief-exclusion-seed-"));
-  EXPECT_THAT(again.text, HasSubstr("is violated again"));
-  EXPECT_THAT(again.text, HasSubstr("lockstep replay --plugin"));
-  std::filesystem::remove_all(folder);
-}
-
-TEST(Ci, WhatDivergesOrCrashesIsNoPass) {
-  const auto file = std::filesystem::path(testing::TempDir()) / "lockstep-mischief.json";
-  const auto checked = [&](const std::string& lock) {
-    shell("echo '{\"checks\": [{\"name\": \"a\", \"lock\": \"" + lock +
-          "\", \"runs\": 3, \"expect\": \"safe\"}]}' > " + file.string());
-    return with_plugin("mischief", "ci", file.string());
-  };
-  const Said diverging = checked("keeps-state");
-  EXPECT_EQ(diverging.code, 3) << diverging.text;
-  EXPECT_THAT(diverging.text, HasSubstr("two runs with the same seed differ, first at seed 1"));
-  EXPECT_EQ(checked("crashes").code, 70);
-  EXPECT_EQ(checked("obedient").code, 0);
-  std::filesystem::remove(file);
 }
 
 }  // namespace

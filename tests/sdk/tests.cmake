@@ -43,19 +43,16 @@ set_tests_properties(Installed PROPERTIES FIXTURES_SETUP installed)
 
 lockstep_script_test(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout sdk 600
   packages/shipped_files.sh ${LOCKSTEP_INSTALLED})
-lockstep_script_test(Installed.HasTheInterfaceOfEachRelease sdk 300 sdk/released_interfaces.sh
-  ${LOCKSTEP_INSTALLED})
 set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout
-  Installed.HasTheInterfaceOfEachRelease PROPERTIES FIXTURES_REQUIRED installed)
+  PROPERTIES FIXTURES_REQUIRED installed)
 
 lockstep_script_test(Installed.AProjectStopsAtAnAwaitThatGccMiscompiles sdk 300
   sdk/miscompiled_await.sh ${LOCKSTEP_INSTALLED} ${CMAKE_CXX_COMPILER} ${CMAKE_CXX_COMPILER_ID})
 set_tests_properties(Installed.AProjectStopsAtAnAwaitThatGccMiscompiles PROPERTIES
   FIXTURES_REQUIRED installed)
 
-# Builds examples/, the projects of `lockstep new` and those of earlier releases against it.
-file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt
-  ${CMAKE_SOURCE_DIR}/tests/released/*/projects/*/CMakeLists.txt)
+# Builds examples/ and the projects of `lockstep new` against it.
+file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt)
 list(TRANSFORM projects REPLACE "/CMakeLists.txt$" "")
 function(lockstep_install_test name label projects)
   list(JOIN projects $<SEMICOLON> projects)  # It stays one argument.
@@ -66,12 +63,8 @@ function(lockstep_install_test name label projects)
       -P ${CMAKE_CURRENT_LIST_DIR}/build_and_use.cmake)
   set_tests_properties(Installed.${name} PROPERTIES FIXTURES_REQUIRED installed)
 endfunction()
-set(sampled_projects ${CMAKE_SOURCE_DIR}/tests/released/98c6f62/projects/lock_with_a_server
-  ${CMAKE_SOURCE_DIR}/tests/released/8b5370c/projects/mine)
-list(REMOVE_ITEM projects ${sampled_projects})
-lockstep_install_test(AProjectOfEachReleaseIsBuiltAndPasses sdk "${sampled_projects}")
-lockstep_install_test(AllOtherProjectsAreBuiltAndPass sdk "new:lock my-lock --on redis;${projects}"
-  SLOW)
+lockstep_install_test(ANewLockIsBuiltAndPasses sdk "new:lock my-lock --on redis")
+lockstep_install_test(TheExamplesAreBuiltAndPass sdk "${projects}" SLOW)
 foreach(kind workload fault model)
   list(APPEND kinds "new:${kind} mine-${kind}")
 endforeach()

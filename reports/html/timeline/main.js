@@ -27,5 +27,4 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
   writeLegend();
 });
 setTimeout(writeEvents, 0);
-stayBeside();
 document.documentElement.dataset.ready = "yes";

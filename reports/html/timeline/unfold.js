@@ -1,5 +1,5 @@
 // Building the chart and its tables is slow, so it waits until they are needed: when the reader
-// opens the details, a link points into them, or the page is a frame of the versus page.
+// opens the details, or a link points into them.
 
 function buildChartOnDemand() {
   const details = /** @type {HTMLDetailsElement} */ (document.getElementById("everything"));
@@ -10,7 +10,7 @@ function buildChartOnDemand() {
     void showEverything();
   };
   details.addEventListener("toggle", make);
-  const asked = () => /^#(e|t|hide|step)\b/.test(location.hash) || window.name.startsWith("lockstep-beside");
+  const asked = () => /^#(e|t|hide|step)\b/.test(location.hash);
   const follow = () => {
     if (asked()) details.open = true;
     make();

@@ -37,13 +37,7 @@ Words rows_with(const nlohmann::json& result, const std::string& kind) {
   return faults;
 }
 
-class TestCommand : public ScratchFolder {
- protected:
-  std::string checks_with(const std::string& fields) const {
-    return file("lockstep.json",
-                R"({"budget": "1h", "checks": [{"name": "job", "runs": 300, )" + fields + "}]}");
-  }
-};
+class TestCommand : public ScratchFolder {};
 
 TEST_F(TestCommand, SLOW_RedlockIsARiskThatFencingFixes) {
   const nlohmann::json result = run_json(test_of({"redlock"}));
@@ -120,9 +114,9 @@ TEST_F(TestCommand, APartOfANameSuggestsTheShortestLockWithIt) {
   EXPECT_THAT(lockstep_with({"test", "setnx"}).err, HasSubstr("'lockstep test redis-setnx'"));
 }
 
-TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {
+TEST_F(TestCommand, ReplayingTheOutputDirectoryShowsItsFirstFinding) {
   lockstep_with(test_of({"redis-setpx-del", "-o", path("out")}));
-  EXPECT_THAT(lockstep_with({"explain", path("out")}).out,
+  EXPECT_THAT(lockstep_with({"replay", path("out")}).out,
               HasSubstr(path("out/finding.foreign-release.toml")));
 }
 
@@ -216,26 +210,6 @@ TEST_F(TestCommand, JunitAndSarifFailOnlyForOpenFindings) {
   ASSERT_EQ(sarif.at("runs").at(0).at("results").size(), open.size());
   for (const nlohmann::json& result : sarif.at("runs").at(0).at("results")) {
     EXPECT_EQ(result.at("level"), result.at("ruleId") == "risk/pause" ? "note" : "error");
-  }
-}
-
-TEST_F(TestCommand, SLOW_CiIsGreenWithAcceptedRisksAndRedForANewBug) {
-  const std::string fields = R"("mode": "test", "accept": ["risks"], "lock": )";
-  const nlohmann::json green = run_json({"ci", checks_with(fields + R"("redis-setpx")")});
-  EXPECT_THAT(field_of_each(green.at("checks"), "name"), Contains("job/risk/pause"));
-  EXPECT_THAT(field_of_each(green.at("checks"), "failure"), Each(""));
-  EXPECT_EQ(lockstep_with({"ci", path("lockstep.json")}).code, ExitCode::met);
-  const nlohmann::json red = run_json({"ci", checks_with(fields + R"("redis-setnx-expire")")});
-  EXPECT_THAT(field_of_each(red.at("checks"), "name"), ElementsAre("job/bug/deadlock"));
-  EXPECT_EQ(lockstep_with({"ci", path("lockstep.json")}).code, ExitCode::violation);
-}
-
-TEST_F(TestCommand, CiRefusesFieldsOfTheOtherMode) {
-  for (const char* fields :
-       {R"("mode": "test", "expect": "safe")", R"("mode": "tset")",
-        R"("expect": "safe", "accept": ["pause"])", R"("mode": "test", "accept": ["deadlock"])"}) {
-    const std::string checks = checks_with(std::string(R"("lock": "redlock", )") + fields);
-    EXPECT_EQ(lockstep_with({"ci", checks}).code, ExitCode::bad_file) << fields;
   }
 }
 

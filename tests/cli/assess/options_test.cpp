@@ -27,14 +27,6 @@ TEST_F(TestOptions, SLOW_FaultsLimitWhatIsTriedAndReported) {
   EXPECT_THAT(field_of_each(paused.at("findings"), "id"), ElementsAre("pause"));
 }
 
-TEST_F(TestOptions, AComparisonWithoutFaultsSaysSo) {
-  std::vector<std::string> words{"compare", "redis-setpx", "pg-xact", "--runs", "2"};
-  const std::string without = lockstep_with(words).out;
-  EXPECT_THAT(without, HasSubstr("no faults were injected; add --faults default"));
-  words.insert(words.end(), {"--faults", "default"});
-  EXPECT_EQ(lockstep_with(words).code, ExitCode::met);
-}
-
 TEST_F(TestOptions, AFaultWithoutATrialIsNoPass) {
   const auto result = run_json({"test", "redlock", "--quick", "--faults", "sql-error"});
   EXPECT_EQ(result.at("status"), "unknown");
@@ -139,7 +131,7 @@ TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
       {{"run", "write-after-pause"}, "fail"},
       {{"sweep", "redlock", "-f", "pause", "-n", "50"}, "fail"},
       {{"run", "write-after-pause", "--require", "linearizable"}, "warn"},
-      {{"explain", "write-after-pause"}, "fail"},
+      {{"replay", "write-after-pause"}, "fail"},
       {{"list", "faults"}, "ok"},
       {{"version"}, "ok"},
       {{"test", "no-such-lock"}, "error"},
@@ -149,17 +141,6 @@ TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
     const auto result = nlohmann::json::parse(lockstep_with(words).out);
     EXPECT_EQ(result.at("verb"), words.front());
     EXPECT_EQ(result.at("status"), status) << words.front();
-  }
-}
-
-TEST_F(TestOptions, SLOW_OtherCommandsThatPassWithLostDataNameTheTestInTheirLastLine) {
-  const std::string checks = file("lockstep.json", R"({"checks": [{"name": "a", "lock": "redlock",
-      "faults": ["pause"], "runs": 50, "expect": "safe"}]})");
-  for (const Ran& ran : {lockstep_with({"sweep", "redlock", "-f", "pause", "-n", "50"}),
-                         lockstep_with({"ci", checks})}) {
-    EXPECT_EQ(ran.code, ExitCode::met);
-    EXPECT_THAT(ran.out.substr(ran.out.rfind('\n', ran.out.size() - 2)),
-                HasSubstr("data lost, which fails `lockstep test`"));
   }
 }
 

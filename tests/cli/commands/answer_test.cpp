@@ -190,12 +190,11 @@ TEST_F(AnswerFirst, AResourceAliasGivesTheSameRunAsItsCode) {
 TEST_F(AnswerFirst, SLOW_EveryCommandShowsTheSameCause) {
   const std::string cause = cause_in(lockstep_with({"run", "write-after-pause"}));
   EXPECT_EQ(cause_in(lockstep_with({"run", "write-after-pause", "-o", path("run")})), cause);
-  EXPECT_EQ(cause_in(lockstep_with({"explain", path("run")})), cause);
   EXPECT_EQ(cause_in(lockstep_with({"replay", path("run")})), cause);
   const std::string shrunk = cause_in(lockstep_with({"shrink", path("run"), "-o", path("small")}));
-  EXPECT_EQ(cause_in(lockstep_with({"explain", path("small")})), shrunk);
+  EXPECT_EQ(cause_in(lockstep_with({"replay", path("small")})), shrunk);
   const std::string swept = cause_in(lockstep_with(redlock_sweep + Words{"-o", path("sweep")}));
-  EXPECT_THAT(swept, StartsWith(cause_in(lockstep_with({"explain", path("sweep")}))));
+  EXPECT_THAT(swept, StartsWith(cause_in(lockstep_with({"replay", path("sweep")}))));
 }
 
 TEST_F(AnswerFirst, TheMatrixShowsThatAPauseDamagesDataUnderZooKeeper) {

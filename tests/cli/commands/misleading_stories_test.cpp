@@ -220,12 +220,6 @@ TEST(MisleadingSweep, ReportsThatShortWorkNeedsNoRenewal) {
   EXPECT_EQ(std::ranges::count(not_tested_by(sweep), gap), 0);
 }
 
-TEST_F(MisleadingRun, CiReportsLostUpdatesEvenWithoutAGuarantee) {
-  const std::string checks = file("lockstep.json", R"({"schema_version": 1, "checks": [{"name": "a",
-      "lock": "redis-setpx-lease", "faults": ["partition"], "runs": 50, "expect": "safe"}]})");
-  EXPECT_THAT(lockstep_with({"ci", checks, "-q"}).out, HasSubstr("no-lost-update"));
-}
-
 TEST(MisleadingName, ALibraryNameListsItsModels) {
   for (const std::string library : {"shedlock", "redisson", "curator"}) {
     const Ran ran = lockstep_with({"run", library});

@@ -32,14 +32,14 @@ TEST_F(Replay, ASavedRunIsTheSameAgain) {
   EXPECT_THAT(ran.out, StartsWith("reproduced: digest "));
 }
 
-TEST_F(Replay, ARunThatWasCutShortIsReplayedAndExplainedAsFarAsItWent) {
+TEST_F(Replay, ARunThatWasCutShortIsReplayedAsFarAsItWent) {
   lockstep_with({"run", "zk-seq", "--faults", "pause", "--max-events", "600", "-o", path("cut")});
   const Ran again = lockstep_with({"replay", path("cut")});
   EXPECT_EQ(again.code, ExitCode::met) << again.out;
-  const nlohmann::json cut = run_json({"explain", path("cut")});
+  lockstep_with({"replay", path("cut"), "-o", path("again")});
+  const auto cut = nlohmann::json::parse(content(path("again/outcome.json")));
   EXPECT_EQ(cut.at("stats").at("events"), 600);
   EXPECT_NE(cut.at("gave_up"), "");
-  EXPECT_EQ(run_json({"explain", path("cut/scenario.toml")}).at("gave_up"), "");
 }
 
 TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {
@@ -49,6 +49,14 @@ TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {
   EXPECT_EQ(ran.code, ExitCode::diverged);
   EXPECT_THAT(ran.out, StartsWith("diverged"));
   EXPECT_THAT(ran.out, HasSubstr("first difference:"));
+}
+
+TEST_F(Replay, ARunThatDivergesIsStillShownStepByStep) {
+  lockstep_with({"run", "write-after-pause", "-o", path("run")});
+  edit("run/scenario.toml", "seed = 1\n", "seed = 2\n");
+  const Ran ran = lockstep_with({"replay", path("run")});
+  EXPECT_EQ(ran.code, ExitCode::diverged);
+  EXPECT_THAT(ran.out, HasSubstr("steps before the failure"));
 }
 
 TEST_F(Replay, JsonSaysWhetherItWasTheSame) {
@@ -82,9 +90,9 @@ TEST_F(Replay, AFolderThatHoldsNoRunIsNamed) {
   EXPECT_THAT(ran.err, StartsWith("error: this directory has no scenario.toml and no finding\n"));
 }
 
-TEST_F(Replay, ExplainTellsTheSameRunWithItsSteps) {
+TEST_F(Replay, ShowsTheSameRunAndSavesItAgain) {
   const std::string run = saved();
-  const Ran ran = lockstep_with({"explain", run, "-o", path("again")});
+  const Ran ran = lockstep_with({"replay", run, "-o", path("again")});
   EXPECT_THAT(ran.out, HasSubstr("redis-setpx"));
   EXPECT_EQ(content(path("run/history.pb")), content(path("again/history.pb")));
 }

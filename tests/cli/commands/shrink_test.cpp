@@ -52,40 +52,6 @@ TEST_F(ShrinkVerb, ASweepHandsBackTheSmallest) {
   EXPECT_THAT(ran.out, HasSubstr("Minimal case: 2 clients"));
 }
 
-TEST(CompareVerb, ShowsWhatFencingDoesForTheSameSeeds) {
-  const Ran ran =
-      lockstep_with({"compare", "redis-fence-atomic", "redis-fence-atomic:resource=fence-all",
-                     "--faults", "pause", "-d", "60s", "-n", "40"});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("no-lost-update"));
-  EXPECT_THAT(ran.out, HasSubstr("A minus B (95% confidence)"));
-  EXPECT_EQ(lockstep_with({"compare", "redlock", "redlok"}).code, ExitCode::usage);
-  EXPECT_EQ(lockstep_with({"compare", "redlock", "redlock:leese=3s"}).code, ExitCode::usage);
-}
-
-TEST(CompareVerb, SLOW_GivesNoPValueForWhatOneSideIsNotJudgedBy) {
-  const Ran ran =
-      lockstep_with({"compare", "redlock:lease=3s", "redlock:lease=30s,resource=fence-all",
-                     "--faults", "pause", "-n", "40"});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("fenced-safety          checked for B only: violated in"));
-}
-
-TEST(CompareVerb, KeepsToTheLimitsOfARun) {
-  const Ran ran = lockstep_with({"compare", "redis-setpx", "redis-setpx:lease=20s", "--faults",
-                                 "pause", "-n", "5", "--max-events", "10"});
-  EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
-  expect_cli_golden("compare/gave_up", ran.out);
-}
-
-TEST(CompareVerb, BlamesTheWordThatASettingStandsIn) {
-  const Ran of_word = lockstep_with({"compare", "redlock", "redlock:lease=0s"});
-  EXPECT_EQ(of_word.code, ExitCode::usage);
-  expect_cli_golden("compare/invalid_setting", of_word.err);
-  const Ran of_both = lockstep_with({"compare", "redlock", "redlock", "--set", "lease=0s"});
-  EXPECT_THAT(of_both.err, HasSubstr("--set"));
-}
-
 class OddsVerb : public ScratchFolder {};
 
 TEST_F(OddsVerb, NamesTheEventAfterWhichAViolationWasLikely) {

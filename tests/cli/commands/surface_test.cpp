@@ -3,7 +3,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/grammar/command.hpp"
 #include "engine/test/acceptance.hpp"
 #include "findings/conditions.hpp"
 #include "tests/cli/driver.hpp"
@@ -16,15 +15,9 @@ using testing::StartsWith;
 
 class Surface : public ScratchFolder {};
 
-TEST_F(Surface, TheHelpOfAnOlderCommandNamesACurrentOne) {
-  ASSERT_FALSE(grammar::replaced_commands().empty());
-  for (const grammar::Command& command : grammar::replaced_commands()) {
-    EXPECT_THAT(lockstep_with({"help", command.name}).out, HasSubstr(command.replacement));
-    const std::string words = command.replacement.substr(command.replacement.find(' ') + 1);
-    const grammar::Command* const current = grammar::find_command(words.substr(0, words.find(' ')));
-    ASSERT_NE(current, nullptr) << command.name;
-    EXPECT_EQ(current->replacement, "");
-  }
+TEST_F(Surface, ARemovedCommandIsAUsageError) {
+  for (const char* name : {"ci", "compare", "versus", "explain"})
+    EXPECT_EQ(lockstep_with({name, "--help"}).code, ExitCode::usage) << name;
 }
 
 TEST_F(Surface, EachFaultIsListedAndReportedUnderItsName) {

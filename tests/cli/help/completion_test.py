@@ -28,7 +28,6 @@ CASES = {
     "run write-after-pause-f\t": "write-after-pause-fixed",
     "run redlock --set tt\t5s": "ttl=5s",
     "run redlock --set appendfsync=al\t": "appendfsync=always",
-    "versus redlock:lease=3s gcs\t": "gcs-lock",
     "matrix --faults long\t": "long-work",
     "lesson the-he\t": "the-herd",
     "libraries larav\t": "laravel",
@@ -37,7 +36,7 @@ CASES = {
     "list logs Akka\t": "Akka Cluster Singleton",
     "help exit\t": "exit-codes",
     "check yest\tap\t": "yesterday/app 1.log",
-    "ci --junit=yest\tap\t": "--junit=yesterday/app 1.log",
+    "test --junit=yest\tap\t": "--junit=yesterday/app 1.log",
     "run redlock --faults yest\t": "yest",
 }
 

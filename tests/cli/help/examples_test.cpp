@@ -22,8 +22,6 @@ constexpr std::pair<const char*, const char*> example_inputs[] = {
     {"shard-1",
      "for i in 1 2; do lockstep sweep redis-setpx -f none -n 6 --shard $i/2 --campaign "
      "shard-$i.sqlite; done; lockstep sweep redis-setpx -f none -n 8 --campaign shard-3.sqlite"},
-    {"lockstep ci", R"(echo '{"checks": [{"name": "a", "lock": "redlock",
-                           "runs": 3, "expect": "safe"}]}' >lockstep.json)"},
 };
 
 class HelpExamples : public ScratchFolder, public testing::WithParamInterface<std::string> {
@@ -46,7 +44,7 @@ class HelpExamples : public ScratchFolder, public testing::WithParamInterface<st
       line = "coproc { exec " + line +
              "; }; read -r url <&${COPROC[0]}; kill $!; [[ $url == http://127.0.0.1:* ]]";
     }
-    for (const char* slow : {"test", "sweep", "compare", "envelope", "matrix"}) {
+    for (const char* slow : {"test", "sweep", "envelope", "matrix"}) {
       if (GetParam() == slow && line.find("--runs") == std::string::npos) line += " --runs 10";
     }
     if (GetParam() == "test" && line.find("--faults") == std::string::npos)
@@ -64,8 +62,8 @@ TEST_P(HelpExamples, RunAsPrinted) {
   }
   // Many examples show a lock that fails.
   const bool may_fail = testing::Value(
-      GetParam(), testing::AnyOf("test", "sweep", "run", "check", "explain", "replay", "shrink",
-                                 "exhaust", "campaign", "libraries"));
+      GetParam(), testing::AnyOf("test", "sweep", "run", "check", "replay", "shrink", "exhaust",
+                                 "campaign", "libraries"));
   for (const grammar::Example& example : grammar::find_command(GetParam())->examples) {
     for (const auto& [name, create] : example_inputs) {
       if (example.command.find(name) == std::string::npos) continue;

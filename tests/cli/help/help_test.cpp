@@ -76,11 +76,10 @@ TEST(ManPage, RendersWithoutWarningsAndHasTheUsualSections) {
   }
 }
 
-TEST(Completion, OffersEveryCommandThatHasNoReplacement) {
+TEST(Completion, OffersEveryCommand) {
   const std::string offers = lockstep_with({"__complete", ""}).out;
   for (const grammar::Command& command : grammar::all_commands()) {
-    const bool is_offered = offers.find('\n' + command.name + '\t') != std::string::npos;
-    EXPECT_EQ(is_offered, command.replacement.empty()) << command.name;
+    EXPECT_THAT(offers, HasSubstr('\n' + command.name + '\t'));
   }
 }
 

@@ -98,18 +98,5 @@ TEST_F(Aliases, WorkInScenarioFiles) {
   EXPECT_THAT(both.err, testing::HasSubstr("ttl and lease are the same setting"));
 }
 
-TEST_F(Aliases, SLOW_WorkInLockstepJson) {
-  const auto check = [&](const std::string& fields) {
-    std::filesystem::remove_all(path("corpus"));
-    const std::string start = R"({"checks": [{"name": "a", "lock": "redis-fence-atomic",
-                                              "runs": 4, "seed": 1, "expect": "safe", )";
-    return result_of("ci", file("lockstep.json", start + fields + "}]}"));
-  };
-  EXPECT_EQ(check(R"("resource": "fence-all", "faults": ["pause"], "settings": {"ttl": "3s"})"),
-            check(R"("resource": "RP2", "faults": ["client-pause"], "settings": {"lease": "3s"})"));
-  EXPECT_EQ(check(R"("faults": ["default"], "settings": {"ttl": "3s"})"),
-            check(R"("faults": ["usual"], "settings": {"lease": "3s"})"));
-}
-
 }  // namespace
 }  // namespace lockstep

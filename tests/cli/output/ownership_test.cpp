@@ -106,7 +106,6 @@ TEST_F(UsersFiles, AreNotSuspectedInAnyResultThatHasLostItsManifest) {
       {"sweep", "write-after-pause", "-n", "2", "--campaign", path("c.sqlite")},
       {"campaign", path("c.sqlite")},
       {"check", path("run")},
-      {"versus", "redis-setpx", "redlock", "-d", "2s"},
       {"odds", path("run"), "--futures", "1"},
       {"matrix", "-l", "redis-setpx", "-f", "G", "-n", "1"},
       {"scoreboard", "-l", "redis-setpx", "--repetitions", "1", "--strategy", "swarm"},

@@ -172,13 +172,13 @@ TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheWordsItShows) {
   expect_cli_golden("matrix/legend", ran.out.substr(0, ran.out.rfind("\n\n")));
 }
 
-TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
+TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrReplayed) {
   const std::string name = "money-vanishes-politely";
   const auto cause_in = [](const Ran& ran) { return paragraphs_in(ran.out).at(1); };
   const std::string cause = cause_in(lockstep_with({"run", name, "-o", path("out")}));
   EXPECT_THAT(cause, testing::StartsWith("Cause"));
-  EXPECT_EQ(cause_in(lockstep_with({"explain", name})), cause);
-  EXPECT_EQ(cause_in(lockstep_with({"explain", path("out")})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"replay", name})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"replay", path("out")})), cause);
 }
 
 TEST_F(Pages, ShowThatAClientLostOneLockWhileWaitingForAnother) {

@@ -83,27 +83,5 @@ TEST(Odds, AnEndOfAnIntervalIsRoundedOutwards) {
             "100 per million holds (99 to 101)");
 }
 
-RC_GTEST_PROP(Difference, ChangesItsSignWithTheSides, ()) {
-  Pairs pairs;
-  pairs.both = *rc::gen::inRange<std::uint64_t>(0, 500);
-  pairs.only_a = *rc::gen::inRange<std::uint64_t>(0, 500);
-  pairs.only_b = *rc::gen::inRange<std::uint64_t>(0, 500);
-  pairs.neither = *rc::gen::inRange<std::uint64_t>(1, 500);
-  Pairs swapped = pairs;
-  std::swap(swapped.only_a, swapped.only_b);
-  const Difference one = difference_of(pairs);
-  const Difference other = difference_of(swapped);
-  RC_ASSERT(std::abs(one.estimate + other.estimate) < 1e-12);
-  RC_ASSERT(std::abs(one.low + other.high) < 1e-12);
-  RC_ASSERT(std::abs(one.p - other.p) < 1e-9);
-  RC_ASSERT(one.low < one.high);
-}
-
-TEST(Difference, IsSureOnlyOfWhatChanceDoesNotDo) {
-  EXPECT_EQ(difference_of({0, 5, 5, 90}).p, 1);
-  EXPECT_NEAR(difference_of({0, 1, 9, 90}).p, 0.021484375, 1e-12) << "2 * (1 + 10) / 2^10";
-  EXPECT_LT(difference_of({10, 0, 50, 940}).high, 0);
-}
-
 }  // namespace
 }  // namespace lockstep

@@ -203,7 +203,7 @@ TEST_F(Deployments, SLOW_ASavedFailureReplaysAfterTheApplicationHasMoved) {
   EXPECT_THAT(content(path("app/out/timeline.html")),
               AllOf(HasSubstr("POST /1"), HasSubstr("SET count 1")));
   std::filesystem::rename(path("app"), path("new"));
-  EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("SET count"));
+  EXPECT_THAT(said_by({"replay", path("new/out")}), HasSubstr("SET count"));
 }
 
 TEST_F(Deployments, SLOW_ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {

@@ -48,7 +48,7 @@ TEST_F(WindowLines, SLOW_InPythonTheyCallTheHelperAndTheDigestStays) {
   if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
   file("app/main.py", python);
   EXPECT_EQ(lines_of("/usr/bin/python3 main.py"), "main.py:6 main.py:7 ");
-  said_by({"explain", path("out"), "--export", "sarif=" + path("lockstep.sarif")});
+  said_by({"replay", path("out"), "--export", "sarif=" + path("lockstep.sarif")});
   EXPECT_THAT(content(path("lockstep.sarif")), testing::ContainsRegex("\"startLine\": [67]"));
   EXPECT_THAT(said_by({"replay", path("out")}), testing::StartsWith("reproduced"));
 }

@@ -14,7 +14,6 @@ LOCKSTEP = sys.argv.pop(1)
 DOCS = Path(__file__).resolve().parents[3] / "docs"
 COMMANDS = """run write-after-pause -o pause
 run redis-setpx -d 5s
-explain pause
 replay pause
 shrink pause
 check pause
@@ -25,12 +24,9 @@ sweep redis-setpx -f pause -n 4 --campaign a.sqlite
 campaign a.sqlite --shrink
 merge b.sqlite a.sqlite
 envelope redis-setpx --x pause=0..20s --y lease=1s..30s --runs 1 --columns 2
-compare redis-setpx redis-watchdog -f pause -n 2
-versus redis-setpx redis-watchdog
 matrix -l redis-setpx -f 0,G -n 1
 exhaust redis-setpx -f 1 -c 2
 scoreboard -l redis-setpx --repetitions 1 --cpu 1
-ci lockstep.json
 demo -o demo
 new lock mine
 list -v
@@ -52,7 +48,7 @@ def closed(schema):
 def errors_in(document, change=None):
     store = {file.name: json.loads(file.read_text(), object_hook=change)
              for file in DOCS.glob("*.schema.json")}
-    is_run = document["verb"] in ("run", "explain")
+    is_run = document["verb"] == "run"
     schema = store["outcome.schema.json" if is_run else "verbs.schema.json"]
     validator = Draft202012Validator(schema, resolver=RefResolver("", schema, store))
     errors = []
@@ -67,9 +63,6 @@ class Schemas(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         top = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        check = {"name": "a", "lock": "redis-setpx", "faults": ["pause"], "runs": 4,
-                 "expect": "safe"}
-        (top / "lockstep.json").write_text(json.dumps({"schema_version": 1, "checks": [check]}))
         cls.outputs = {
             command: json.loads(subprocess.run([LOCKSTEP, *command.split(), "--json", "-q"],
                                                cwd=top, stdout=subprocess.PIPE).stdout)
@@ -82,7 +75,7 @@ class Schemas(unittest.TestCase):
                 self.assertFalse(errors_in(document, closed))
 
     def test_a_later_field_is_allowed(self):
-        for command in "version", "explain pause":
+        for command in "version", "run write-after-pause -o pause":
             later = {**self.outputs[command], "later": 1}
             self.assertFalse(errors_in(later))
             self.assertIn("later", errors_in(later, closed))

@@ -11,7 +11,6 @@
 #include "reports/html/odds_page.hpp"
 #include "reports/html/recording_page.hpp"
 #include "reports/html/timeline.hpp"
-#include "reports/html/versus.hpp"
 #include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
 #include "tests/support/golden.hpp"
@@ -107,12 +106,6 @@ std::string sample_recording_page(const std::string& s) {
   return recording_page({outcome_with_names(s), s, s, {s}, s, s, s});
 }
 
-std::string sample_versus_page(const std::string& s) {
-  const Outcome a = sample_outcome(s);
-  const Outcome b = fenced_outcome();
-  return versus_page({s, a}, {s, b});
-}
-
 /// Removes the text between each `open` and the next `close`.
 std::string without(std::string page, std::string_view open, std::string_view close) {
   for (auto at = page.find(open); at != std::string::npos; at = page.find(open, at)) {
@@ -129,8 +122,7 @@ struct SamplePage {
 constexpr SamplePage sample_pages[] = {
     {"campaign", sample_campaign_page},   {"matrix", sample_matrix_page},
     {"libraries", sample_libraries_page}, {"odds", sample_odds_page},
-    {"timeline", sample_timeline_page},   {"recording", sample_recording_page},
-    {"versus", sample_versus_page}};
+    {"timeline", sample_timeline_page},   {"recording", sample_recording_page}};
 
 // The hostile name is short enough that no page truncates it.
 constexpr const char* hostile_name = "EVIL\"</script>&{{x}}";
@@ -164,14 +156,6 @@ TEST(Pages, EncodeAHostileNameInChartData) {
     EXPECT_GT(count_of(data, "EVIL"), 0u);
     EXPECT_EQ(count_of(data, "\\u003c/script\\u003e"), count_of(data, "EVIL"));
   }
-}
-
-TEST(Pages, EscapeTheTimelinesInTheFramesOfTheVersusPage) {
-  const std::vector<std::string> frames =
-      all_between(sample_versus_page(hostile_name), "srcdoc=\"", "\"");
-  ASSERT_EQ(frames.size(), 2u);
-  EXPECT_TRUE(frames[0] == escaped(timeline_page(sample_outcome(hostile_name), {})));
-  EXPECT_TRUE(frames[1] == escaped(timeline_page(fenced_outcome(), {})));
 }
 
 TEST(Pages, LoadNoExternalResources) {

@@ -8,7 +8,7 @@ import { folder, lockstep, schema, written } from "./lockstep.js";
 
 const ajv = new Ajv({ allErrors: true, strict: true, strictRequired: false, allowUnionTypes: true });
 for (const name of ["scenario.schema.json", "outcome.schema.json", "verbs.schema.json",
-  "lockstep.schema.json", "deployment.schema.json"]) {
+  "deployment.schema.json"]) {
   ajv.addSchema({ $id: name, ...schema(name) }, name);
 }
 
@@ -32,12 +32,12 @@ function prints(...args) {
   return document;
 }
 
-test("an outcome, of a run that violates, of one that holds, and explained", () => {
+test("an outcome, of a run that violates, of one that holds, and replayed", () => {
   const printed = JSON.parse(lockstep("run", "write-after-pause", "-o", "pause", "--json", "-q"));
   valid("outcome.schema.json", printed);
   assert.ok(printed.story.steps.length > 0);
   valid("outcome.schema.json", JSON.parse(written("pause/outcome.json")));
-  valid("outcome.schema.json", JSON.parse(lockstep("explain", "pause", "--json", "-q")));
+  valid("outcome.schema.json", JSON.parse(lockstep("replay", "write-after-pause", "--json", "-q")));
   valid("outcome.schema.json", JSON.parse(lockstep("run", "redis-setpx", "--json", "-q")));
 });
 
@@ -67,14 +67,13 @@ test("sweeps, what they keep, and campaigns", () => {
   prints("merge", `m${process.pid}.db`, database);
 });
 
-test("shrink, odds, envelope, compare", () => {
+test("shrink, odds, envelope", () => {
   prints("shrink", "pause/scenario.toml", "-o", "small");
   valid("verbs.schema.json", JSON.parse(written("small/shrink.json")));
   prints("odds", "write-after-pause", "--futures", "4");
   prints("envelope", "redis-setpx-lease", "--x", "pause=0..20s", "--y", "drift=0..10%",
     "--seeds", "1", "--columns", "3", "-o", "map");
   valid("verbs.schema.json", JSON.parse(written("map/envelope.json")));
-  prints("compare", "redis-setpx", "redis-setpx-lease", "-f", "pause", "-n", "20");
 });
 
 test("matrix, libraries, exhaust, scoreboard", () => {
@@ -98,14 +97,7 @@ test("check, of a circle and with a linearization", () => {
   prints("check", "pause/history.jsonl", "-m", "mutex", "--key", "lock-1", "--witness");
 });
 
-test("ci, with its own file, demo, new, list, doctor and version", () => {
-  const file = { schema_version: 1, checks: [
-    { name: "breaks", lock: "redis-setpx", faults: ["pause"], runs: 20, expect: "violation" },
-    { name: "fails", lock: "redis-setpx", faults: ["pause"], runs: 20, expect: "safe" }] };
-  valid("lockstep.schema.json", file);
-  mkdirSync(path.join(folder, "repository"), { recursive: true });
-  writeFileSync(path.join(folder, "repository/lockstep.json"), JSON.stringify(file));
-  prints("ci", "repository/lockstep.json");
+test("demo, new, list, doctor and version", () => {
   prints("demo", "-o", "demo");
   prints("new", "lock", `lock${process.pid}`);
   prints("list", "-v");
@@ -115,9 +107,8 @@ test("ci, with its own file, demo, new, list, doctor and version", () => {
   prints("version");
 });
 
-test("several targets, versus, init, a dry run and a frozen run", () => {
+test("several targets, init, a dry run and a frozen run", () => {
   prints("test", "redis-setpx", "redis-watchdog", "--quick", "-f", "pause");
-  prints("versus", "redis-setpx", "redis-watchdog", "--scenario", "write-after-pause");
   writeFileSync(path.join(folder, "idle.toml"), 'duration = "2s"\napp.command = "sleep 9"\n');
   prints("test", "idle.toml", "--dry-run", "-o", "idle");
   prints("replay", "idle", "--until", "1s", "--exec", "true");
@@ -138,6 +129,6 @@ test("a later field is accepted, and the fields of another command are refused",
 
 test("every schema is used here", () => {
   const files = readdirSync(process.env.LOCKSTEP_DOCS).filter((name) => name.endsWith("schema.json"));
-  assert.deepEqual(files.sort(), ["deployment.schema.json", "lockstep.schema.json", "outcome.schema.json",
+  assert.deepEqual(files.sort(), ["deployment.schema.json", "outcome.schema.json",
     "scenario.schema.json", "verbs.schema.json"]);
 });
