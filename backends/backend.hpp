@@ -102,10 +102,12 @@ struct Backend {
   std::unique_ptr<Guests> (*guests)() = nullptr;
   /// The libraries whose lock this is. Empty: a document's, or nobody's.
   std::vector<Retold> retells{};
+  /// The names of its real servers. It takes the place of `server_names`.
+  std::vector<std::string> (*real_server_names)(const Scenario& scenario) = nullptr;
   /// The names of the client nodes. If it is null, they are "client-1" and so on.
   std::vector<std::string> (*client_names)(const Scenario& scenario) = nullptr;
   /// The clusters among its real servers. If it is null, there are none.
-  std::vector<ServerGroup> (*server_groups)(const Settings& settings) = nullptr;
+  std::vector<ServerGroup> (*server_groups)(const Scenario& scenario) = nullptr;
 };
 
 // The table of contents: one line per lock, in the order in which `lockstep list` shows them.

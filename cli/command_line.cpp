@@ -15,13 +15,7 @@ namespace {
 /// Returns an error for options that exclude each other, or "".
 template <class Command>
 std::string conflict_in(const Command& command) {
-  if constexpr (requires { command.scenario; }) {
-    const auto sets_service = [](const std::string& text) { return text.starts_with("service="); };
-    if (!command.scenario.services.empty() &&
-        std::ranges::any_of(command.scenario.settings, sets_service)) {
-      return "--service cannot be used with --set service; name each server with --service";
-    }
-  } else if constexpr (std::is_same_v<Command, LessonRequest>) {
+  if constexpr (std::is_same_v<Command, LessonRequest>) {
     if (command.all && command.markdown) return "--all cannot be used with --markdown";
     if (command.all && !command.name.empty()) return "--all cannot be used with a lesson's name";
   }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/record.hpp"
+#include "core/recorded_request.hpp"
 
 namespace lockstep {
 
@@ -332,8 +333,9 @@ struct LoadEvidence {
   bool differs_by_request = false;  // in more than its ID
   Kind kind = Kind::written;
   std::vector<std::size_t> needs{};  // the numbers of the loads that come before a recorded one
-  /// If it ran a team's tests, their requests as a value of recorded_setting, and what failed.
-  std::string recorded{};
+  /// If it ran a team's tests: their requests, those that cannot be sent again, and what failed.
+  RecordedRequests recorded{};
+  UnsentRequests unsent{};
   std::vector<std::string> failures{};
 };
 
@@ -361,7 +363,8 @@ struct EventLog {
   std::set<WorldTime> refused_exits{};          // Programs exited because their lock was taken.
   std::set<WorldTime> failed_disk_calls{};      // by a fault
   std::shared_ptr<UnitLog> units{};             // null without a deployment
-  /// How many files the programs opened for warm_up_setting. It is right only after a fresh start.
+  /// How many files the programs opened for ProgramRun::warms_up. It is right only after a fresh
+  /// start.
   std::size_t files_of_warm_up = 0;
 
   /// Whether the program under test did it.

@@ -1,18 +1,16 @@
 #pragma once
 // The order of a directed run: a few units of work that run one after the other, of which one may
-// stop before a statement while the next ones run. docs/directed-runs.md describes its text.
+// stop before a statement while the next ones run. docs/directed-runs.md describes it.
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "core/result.hpp"
-#include "core/scenario.hpp"
+#include "core/time.hpp"
 
 namespace lockstep {
 
-constexpr std::string_view order_setting = "order";
 /// The step that a unit reaches when it stops. A fault can wait for it.
 constexpr std::string_view stop_step = "stop";
 /// The node that follows the order, and reads the data afterward.
@@ -30,7 +28,7 @@ struct OrderedUnit {
   bool is_detached = false;  // Its sender keeps no cookie and no value of its response.
 
   bool is_job() const { return request == 0; }
-  bool operator==(const OrderedUnit&) const = default;
+  auto operator<=>(const OrderedUnit&) const = default;
 };
 
 /// A place in a unit. It has no literal and no time, so it survives edits of other statements.
@@ -40,7 +38,7 @@ struct UnitStatement {
   /// The server stops the statement when it has changed its first row, so before its commit.
   bool is_inside = false;
 
-  bool operator==(const UnitStatement&) const = default;
+  auto operator<=>(const UnitStatement&) const = default;
 };
 
 struct Order {
@@ -67,20 +65,7 @@ struct Order {
   std::vector<std::string> counters{};
 
   bool has_stop() const { return !stop.name.empty(); }
-  bool operator==(const Order&) const = default;
+  auto operator<=>(const Order&) const = default;
 };
-
-/// The name of a point without its prefix and without the program's previous request.
-std::string statement_at(std::string_view point);
-
-std::string order_text(const Order& order);
-Result<Order> parse_order(const std::string& text);
-
-bool is_directed(const Scenario& scenario);
-/// It has no units unless the scenario has a valid order.
-Order order_in(const Scenario& scenario);
-Scenario with_order(Scenario scenario, const Order& order);
-/// For how long the faults at the stop can hold up the stopped unit.
-Duration length_of_faults_at_stop(const Scenario& scenario);
 
 }  // namespace lockstep

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/program_run.hpp"
 #include "core/settings.hpp"
 #include "core/time.hpp"
 
@@ -83,8 +84,31 @@ struct Scenario {
   NetworkProfile network;
   Duration step_max = 20us;    // processor time of one local step: 1 us to this
   std::vector<Fault> faults;
+  ProgramRun programs{};  // unused for a built-in lock or a plugin
 
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
+
+inline bool uses_real_programs(const Scenario& scenario) {
+  return names_real_programs(scenario.lock);
+}
+/// Whether the scenario runs an application or a cluster, rather than a worker or a built-in lock.
+inline bool runs_deployment(const Scenario& scenario) {
+  return scenario.lock == deployment_lock;
+}
+
+inline bool is_directed(const Scenario& scenario) {
+  return runs_deployment(scenario) && scenario.programs.order;
+}
+/// It has no units unless the scenario is directed.
+const Order& order_in(const Scenario& scenario);
+/// Drops what has no effect from the order, so that equal runs have equal scenarios.
+Scenario with_order(Scenario scenario, Order order);
+/// For how long the faults at the stop can hold up the stopped unit.
+Duration length_of_faults_at_stop(const Scenario& scenario);
+
+/// The detail of a pause in which all other nodes pause too, for the first Fault::amount.
+constexpr std::string_view all_idle_detail = "all-idle";
+bool has_idle_pause(const Scenario& scenario);
 
 }  // namespace lockstep

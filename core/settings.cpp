@@ -54,6 +54,20 @@ void Settings::put(std::string_view name, SettingValue value) {
   }
 }
 
+void Settings::fill(std::string_view owner, std::span<const Parameter> parameters) {
+  owner_ = owner;
+  parameters_ = parameters;
+  for (const Parameter& parameter : parameters) {
+    if (!contains(parameter.name)) put(parameter.name, parameter.fallback);
+  }
+}
+
+bool Settings::is_default(const Entry& entry, std::string_view owner) const {
+  return owner == owner_ && std::ranges::any_of(parameters_, [&](const Parameter& parameter) {
+           return parameter.name == entry.name && parameter.fallback == entry.value;
+         });
+}
+
 template <class T>
 const T& Settings::get(std::string_view name) const {
   const SettingValue* value = find(name);

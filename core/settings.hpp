@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -58,6 +59,11 @@ class Settings {
   const std::vector<Entry>& entries() const;
   friend bool operator==(const Settings& a, const Settings& b);
 
+  /// Adds the missing values of the lock or workload `owner`. Both arguments must outlive this.
+  void fill(std::string_view owner, std::span<const Parameter> parameters);
+  /// Whether filling in the parameters of `owner` would bring this entry back.
+  bool is_default(const Entry& entry, std::string_view owner) const;
+
  private:
   const SettingValue* find(std::string_view name) const;
   template <class T>
@@ -65,6 +71,8 @@ class Settings {
 
   // Copies share their entries until one of them is changed: every node of a run has a copy.
   std::shared_ptr<std::vector<Entry>> entries_;
+  std::string_view owner_;
+  std::span<const Parameter> parameters_;
 };
 
 /// The value as it is typed: "10s", "true", "5", "allkeys-lru".

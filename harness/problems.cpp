@@ -9,7 +9,7 @@
 #include "backends/backend.hpp"
 #include "backends/limits.hpp"
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/shared_disk.hpp"
 #include "formats/text/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -105,10 +105,8 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
 /// The `service` of a real program: "redis", "redis:5", "none" or a command. Empty for other locks.
 std::string service_of(const Scenario& scenario) {
   if (find_backend(scenario.lock)->guests == nullptr) return {};
-  const Settings& settings = scenario.lock_settings;
   if (runs_deployment(scenario)) return "the real servers of the deployment";
-  const auto entry = std::ranges::find(settings.entries(), "service", &Settings::Entry::name);
-  return entry == settings.entries().end() ? "redis" : to_text(entry->value);
+  return service_of_worker(scenario.programs.services);
 }
 
 bool is_real_server(const std::string& service) {

@@ -11,8 +11,8 @@
 #include "core/events.hpp"
 #include "core/order.hpp"
 #include "core/point.hpp"
-#include "core/rival_settings.hpp"
 #include "core/run_attempt.hpp"
+#include "core/scenario.hpp"
 #include "env/guests.hpp"
 #include "harness/contention.hpp"
 #include "harness/directed_faults.hpp"
@@ -201,7 +201,7 @@ class Run {
                       reached,
                       options_.fresh_start};
     if (options_.director != nullptr || has_fault_at_point(scenario_) || is_directed(scenario_) ||
-        has_learned_attempts(scenario_.lock_settings)) {
+        !scenario_.programs.attempts.empty()) {
       host.reached_point = [this](Env& client, const std::string& point) {
         return reach_point(world_.node(client.id()), point);
       };
@@ -287,7 +287,7 @@ class Run {
     session_options.connect = [this, &env, options] { return backend_.connect(env, options); };
     session_options.one_handle = backend_.one_handle;
     session_options.permits = claims_of(backend_, scenario_.lock_settings).permits;
-    session_options.liveness_bound = backend_.liveness_bound(scenario_.lock_settings);
+    session_options.liveness_bound = liveness_bound();
     session_options.process = recorder_.begin_process(static_cast<sim::Node&>(env));
     session_options.policy = scenario_.resource;
     session_options.settings = std::move(work);
@@ -324,14 +324,14 @@ class Run {
     for (const NodeId server : servers_) world_.node(server).start();
     outcome_.record.healed_at = world_.now();
     if (guests_ && !guests_->undecided().empty()) return;
-    if (guests_ && guests_->run_after_faults(backend_.liveness_bound(scenario_.lock_settings)))
+    if (guests_ && guests_->run_after_faults(liveness_bound()))
       return;
     if (clients_done_ == clients_) return;
     const std::int64_t wanted = locks_at_once(workload_, scenario_.workload_settings);
     recorder_.on_acquired([this, wanted](std::int64_t held) {
       if (held >= wanted && acquire_began_after_heal()) world_.stop();
     });
-    bound_ = backend_.liveness_bound(scenario_.lock_settings);
+    bound_ = liveness_bound();
     const WorldTime limit = world_.now() + bound_ + 1ms;
     world_.run_until(limit);
     recorder_.on_acquired({});
@@ -405,6 +405,11 @@ class Run {
     }
   }
 
+  /// A program that works by a schedule may leave a free lock alone for a few periods.
+  Duration liveness_bound() const {
+    return backend_.liveness_bound(scenario_.lock_settings) + scenario_.programs.period * 4;
+  }
+
   /// Some clients may ask for less than the others.
   Duration shortest_lease() const {
     const Settings& lock = scenario_.lock_settings;
@@ -418,7 +423,7 @@ class Run {
     const Case judged{outcome_.scenario,
                       outcome_.record,
                       outcome_.record.claims,
-                      backend_.liveness_bound(scenario_.lock_settings),
+                      liveness_bound(),
                       locks_at_once(workload_, scenario_.workload_settings),
                       shortest_lease()};
     if (options_.property.empty()) {
@@ -539,7 +544,9 @@ std::optional<Outcome> LiveRun::follow(const Scenario& scenario) {
 NodeNames node_names(const Scenario& scenario) {
   NodeNames names;
   const Backend& backend = *find_backend(scenario.lock);
-  names.servers = server_names(backend, scenario.lock_settings);
+  names.servers = backend.real_server_names != nullptr
+                      ? backend.real_server_names(scenario)
+                      : server_names(backend, scenario.lock_settings);
   if (find_workload(scenario.workload)->uses_resource) names.resources.push_back("resource");
   if (backend.client_names != nullptr) {
     names.clients = backend.client_names(scenario);
@@ -554,18 +561,14 @@ NodeNames node_names(const Scenario& scenario) {
 std::vector<ServerGroup> server_groups_of(const Scenario& scenario) {
   const Backend& backend = *find_backend(scenario.lock);
   if (backend.server_groups == nullptr) return {};
-  return backend.server_groups(scenario.lock_settings);
+  return backend.server_groups(scenario);
 }
 
 void fill_defaults(Scenario& scenario) {
-  for (const Parameter& p : find_backend(scenario.lock)->parameters) {
-    if (!scenario.lock_settings.contains(p.name)) scenario.lock_settings.put(p.name, p.fallback);
-  }
-  for (const Parameter& p : find_workload(scenario.workload)->parameters) {
-    if (!scenario.workload_settings.contains(p.name)) {
-      scenario.workload_settings.put(p.name, p.fallback);
-    }
-  }
+  const Backend& backend = *find_backend(scenario.lock);
+  const Workload& workload = *find_workload(scenario.workload);
+  scenario.lock_settings.fill(backend.name, backend.parameters);
+  scenario.workload_settings.fill(workload.name, workload.parameters);
 }
 
 }  // namespace lockstep

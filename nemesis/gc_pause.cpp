@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "nemesis/node_trouble.hpp"
 
 namespace lockstep {

@@ -14,7 +14,8 @@ endforeach()
 foreach(pattern playground/wasm/main harness/contention harness/directed_faults harness/distrust
     harness/problems harness/quorum harness/recorder* harness/run formats/syntax/json_objects
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8
-    formats/text/suggest formats/protocols/secret_fields formats/protocols/values
+    formats/text/suggest formats/text/base64 formats/text/split_command
+    formats/syntax/json_depth formats/protocols/secret_fields formats/protocols/values
     reports/html/html reports/text/summary* reports/text/violation_words)
   file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${pattern}.cpp)
   if(NOT found)

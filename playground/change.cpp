@@ -10,7 +10,7 @@
 
 #include "backends/backend.hpp"
 #include "core/random.hpp"
-#include "formats/scenario/fields.hpp"
+#include "formats/scenario/set_value.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "workloads/workload.hpp"
@@ -27,54 +27,13 @@ bool parse_number(const std::string& text, Number& out) {
   return parsed.ec == std::errc() && parsed.ptr == end;
 }
 
-/// A visitor that parses `text` into a scenario field of any type. Returns false if it is invalid.
-struct FieldParser {
-  const std::string& text;
-
-  bool operator()(std::string& out) const {
-    out = text;
-    return true;
-  }
-  bool operator()(std::vector<std::string>& out) const {
-    out.clear();
-    for (std::size_t from = 0; from <= text.size();) {
-      const std::size_t comma = std::min(text.find(',', from), text.size());
-      out.push_back(text.substr(from, comma - from));
-      from = comma + 1;
-    }
-    return true;
-  }
-  bool operator()(Duration& out) const { return parse_duration(text, out); }
-  bool operator()(WorldTime& out) const {
-    Duration since{};
-    if (!parse_duration(text, since)) return false;
-    out = WorldTime(since);
-    return true;
-  }
-  bool operator()(ResourcePolicy& out) const {
-    const auto policy = resource_policy_named(text);
-    if (policy) out = *policy;
-    return policy.has_value();
-  }
-  template <class Number>
-  bool operator()(Number& out) const {
-    return parse_number(text, out);
-  }
-};
-
 /// Sets the field called `name`, and sets `error` if the value is invalid. Returns false if there
 /// is no such field.
 template <class Owner>
-bool set_field(Owner& owner, const std::vector<ScenarioField<Owner>>& fields, std::string_view name,
-               const std::string& value, ErrorMessage& error) {
-  for (const ScenarioField<Owner>& field : fields) {
-    if (field.name != name) continue;
-    const bool parsed =
-        std::visit([&](auto member) { return FieldParser{value}(owner.*member); }, field.member);
-    if (!parsed) error = fmt::format("invalid value \"{}\" for {}: {}", value, name, field.meaning);
-    return true;
-  }
-  return false;
+bool set_field(Owner& owner, std::string_view name, const std::string& value, ErrorMessage& error) {
+  const std::optional<Result<void>> result = scenario_file::set_value(owner, name, value);
+  if (result && !*result) error = result->error().text;
+  return result.has_value();
 }
 
 ErrorMessage set_setting(Settings& settings, const std::vector<Parameter>& parameters,
@@ -184,13 +143,9 @@ ErrorMessage change_fault(Scenario& scenario, std::string_view path, const std::
   const std::string_view name = path.substr(bracket + 2);
   Fault& fault = scenario.faults[index];
   ErrorMessage error;
-  if (set_field(fault, fault_fields(), name, value, error) ||
-      set_field(fault.when, step_fields(), name, value, error)) {
-    return error;
-  }
-  if (set_field(fault.when, time_fields(), name, value, error)) {
-    const WorldTime at = fault.when.at;
-    fault.when = Trigger{.at = at};  // a trigger has a time or a step, not both
+  if (set_field(fault, name, value, error) || set_field(fault.when, name, value, error)) {
+    // A trigger has a time or a step, not both.
+    if (name == "at") fault.when = Trigger{.at = WorldTime(fault.when.at)};
     return error;
   }
   return fmt::format("unknown fault field \"{}\"", name);
@@ -214,9 +169,8 @@ ErrorMessage set_value(Scenario& scenario, std::string_view path, const std::str
                        name, value);
   }
   ErrorMessage error;
-  const bool known = table == "network"
-                         ? set_field(scenario.network, network_fields(), name, value, error)
-                         : set_field(scenario, scenario_fields(), path, value, error);
+  const bool known = table == "network" ? set_field(scenario.network, name, value, error)
+                                        : set_field(scenario, path, value, error);
   if (!known) return fmt::format("unknown scenario field \"{}\"", path);
   if (!error && (path == "lock" || path == "workload" || path == "clients"))
     adapt_to_lock_and_workload(scenario);

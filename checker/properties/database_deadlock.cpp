@@ -5,7 +5,7 @@
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
 #include "core/events.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 
 namespace lockstep {
 namespace {

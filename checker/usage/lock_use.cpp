@@ -1,9 +1,7 @@
 #include "checker/usage/lock_use.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <charconv>
 #include <ranges>
 #include <span>
 
@@ -39,30 +37,42 @@ bool may_be_attempt(const Event& event, const EventLog& log) {
          event.server != "resource";
 }
 
-std::uint32_t hash_of_text(const std::string& text) {
-  Digest digest;
-  digest.fold(std::string_view(text));
-  return static_cast<std::uint32_t>(digest.value());
+AttemptRequest by_shape(const Event& event) {
+  return {event.shape};
 }
 
-std::uint32_t hash_of_shape(const Event& event) {
-  return hash_of_text(event.shape);
-}
+using Subject = std::vector<std::string>;
 
 /// The lock, key, file or rows that the request is about.
-std::string subject_of_request(const Event& event) {
-  if (!event.locks.empty()) return event.locks.front().lock;
-  std::string text;
-  for (const DataAccess& access : event.accesses | std::views::take(1)) {
-    text += access.object;
-    for (const Field& field : access.where) text += '\n' + field.value.bytes;
-  }
-  return text;
+Subject subject_of_request(const Event& event) {
+  if (!event.locks.empty()) return {event.locks.front().lock};
+  if (event.accesses.empty()) return {""};
+  Subject subject{event.accesses.front().object};
+  for (const Field& field : event.accesses.front().where) subject.push_back(field.value.bytes);
+  return subject;
 }
 
 /// Tells the requests for two locks apart if they have one shape.
-std::uint32_t hash_of_subject(const Event& event) {
-  return hash_of_text(event.shape + '\n' + subject_of_request(event));
+AttemptRequest by_subject(const Event& event) {
+  return {event.shape, subject_of_request(event)};
+}
+
+AttemptRequest hashed(const AttemptRequest& request) {
+  std::string text = request.shape;
+  for (const std::string& part : request.subject) text += '\n' + part;
+  Digest digest;
+  digest.fold(std::string_view(text));
+  return {.hash = static_cast<std::uint32_t>(digest.value())};
+}
+
+/// The locks that have this attempt.
+std::vector<const std::string*> locks_with(const AttemptRequest& request, const LockUses& uses) {
+  std::vector<const std::string*> locks;
+  const AttemptRequest hash = hashed(request);
+  for (const auto& [lock, use] : uses) {
+    if (use.attempts.contains(request) || use.attempts.contains(hash)) locks.push_back(&lock);
+  }
+  return locks;
 }
 
 bool has_operation(const Event& event, LockOperation::Kind kind) {
@@ -104,14 +114,14 @@ std::set<std::string> ids_in_name(std::string name) {
 /// Whether the request acquires a key that has the lock's name, or all of its IDs.
 bool acquires_by_name(const Event& request, const std::string& lock) {
   if (!has_operation(request, LockOperation::Kind::acquire)) return false;
-  const std::string key = subject_of_request(request);
+  const std::string& key = request.locks.front().lock;
   const std::set<std::string> ids = ids_in_name(lock);
   return key == lock || (!ids.empty() && std::ranges::includes(ids_in_name(key), ids));
 }
 
 /// `own` are all requests of the hold's client.
 Requests takers_of(const Belief& hold, const Requests& lead_up, const Requests& own) {
-  std::map<std::string, std::string_view> undone;  // the shape that undoes each subject
+  std::map<Subject, std::string_view> undone;  // the shape that undoes each subject
   if (hold.to != never && hold.end == BeliefEnd::released) {
     const WorldTime from = std::max(hold.from, hold.to - longest_delay_of_release);
     for (auto later = std::ranges::lower_bound(own, from, {}, &Event::sent);
@@ -120,9 +130,9 @@ Requests takers_of(const Belief& hold, const Requests& lead_up, const Requests& 
     }
   }
   Requests takers;
-  std::set<std::string> changed;
+  std::set<Subject> changed;
   for (const Event* request : std::views::reverse(lead_up)) {
-    const std::string subject = subject_of_request(*request);
+    const Subject subject = subject_of_request(*request);
     const bool takes_lock = has_operation(*request, LockOperation::Kind::acquire);
     // A key's expiry may be set between the request that takes it and the hold.
     const bool sets_expiry = !takes_lock && has_operation(*request, LockOperation::Kind::renew);
@@ -196,15 +206,15 @@ std::set<std::string> data_of_lock(const std::vector<LeadUp>& lead_ups) {
 /// follows it most closely.
 class ClosestLock {
  public:
-  void add(std::uint32_t hash, const std::string& lock, std::size_t distance) {
-    Claim& claim = claims_.try_emplace(hash, Claim{distance, {}}).first->second;
+  void add(const AttemptRequest& request, const std::string& lock, std::size_t distance) {
+    Claim& claim = claims_.try_emplace(request, Claim{distance, {}}).first->second;
     if (distance < claim.distance) claim = {distance, {}};
     if (distance == claim.distance) claim.locks.insert(lock);
   }
 
   void add_attempts_to(LockUses& uses) const {
-    for (const auto& [hash, claim] : claims_) {
-      for (const std::string& lock : claim.locks) uses[lock].attempts.insert(hash);
+    for (const auto& [request, claim] : claims_) {
+      for (const std::string& lock : claim.locks) uses[lock].attempts.insert(request);
     }
   }
 
@@ -213,7 +223,7 @@ class ClosestLock {
     std::size_t distance;
     std::set<std::string> locks;
   };
-  std::map<std::uint32_t, Claim> claims_;
+  std::map<AttemptRequest, Claim> claims_;
 };
 
 /// The holds of locks whose names differ only in their IDs. The lock of a job is held once, so only
@@ -221,12 +231,12 @@ class ClosestLock {
 class Siblings {
  public:
   void add(const std::string& lock, const LeadUp& lead_up) {
-    std::set<std::uint32_t> shapes;
+    std::set<AttemptRequest> shapes;
     for (const Event* request : std::views::reverse(lead_up.requests)) {
-      if (!shapes.insert(hash_of_shape(*request)).second) continue;
-      ++holds_after_shape_[hash_of_shape(*request)];
-      locks_after_subject_[hash_of_subject(*request)].insert(lock);
-      if (!was_refused(*request)) locks_after_success_[hash_of_subject(*request)].insert(lock);
+      if (!shapes.insert(by_shape(*request)).second) continue;
+      ++holds_after_shape_[by_shape(*request)];
+      locks_after_subject_[by_subject(*request)].insert(lock);
+      if (!was_refused(*request)) locks_after_success_[by_subject(*request)].insert(lock);
     }
     visible_holds_ += shapes.empty() ? 0U : 1U;
   }
@@ -234,21 +244,21 @@ class Siblings {
   /// False for the poll of a queue, which precedes other jobs too, and for a program's start or
   /// housekeeping, which precedes few of them and is not known to take any.
   bool may_be_about(const std::string& lock, const LeadUp& lead_up, const Event& request) const {
-    const bool is_usual = 2 * holds_after_shape_.at(hash_of_shape(request)) > visible_holds_;
+    const bool is_usual = 2 * holds_after_shape_.at(by_shape(request)) > visible_holds_;
     const bool is_taker = std::ranges::count(lead_up.takers, &request) > 0;
     if (!is_usual && !is_taker) return false;
     // A client that is refused a rare job goes on to a usual one.
     const auto& followers = is_taker ? locks_after_success_ : locks_after_subject_;
-    const auto locks = followers.find(hash_of_subject(request));
+    const auto locks = followers.find(by_subject(request));
     return locks == followers.end() || locks->second == std::set{lock};
   }
 
  private:
   std::size_t visible_holds_ = 0;
-  std::map<std::uint32_t, std::size_t> holds_after_shape_;
+  std::map<AttemptRequest, std::size_t> holds_after_shape_;
   /// A client may try several jobs in turn, so only the last request of each shape counts.
-  std::map<std::uint32_t, std::set<std::string>> locks_after_subject_;
-  std::map<std::uint32_t, std::set<std::string>> locks_after_success_;  // without refusals
+  std::map<AttemptRequest, std::set<std::string>> locks_after_subject_;
+  std::map<AttemptRequest, std::set<std::string>> locks_after_success_;  // without refusals
 };
 
 }  // namespace
@@ -286,8 +296,8 @@ LockUses learn_lock_uses(const Record& record, const EventLog& log) {
         ++distance;
         if (has_first && !lead_up.is_first && std::ranges::count(lead_up.takers, request) == 0)
           continue;
-        closest.add(hash_of_subject(*request), lock, distance);
-        if (!may_have_siblings) closest.add(hash_of_shape(*request), lock, distance);
+        closest.add(by_subject(*request), lock, distance);
+        if (!may_have_siblings) closest.add(by_shape(*request), lock, distance);
       }
     }
   }
@@ -296,48 +306,31 @@ LockUses learn_lock_uses(const Record& record, const EventLog& log) {
 }
 
 const std::string* lock_attempted_by(const Event& request, const LockUses& uses) {
-  for (const std::uint32_t hash : {hash_of_subject(request), hash_of_shape(request)}) {
-    const auto has_it = [hash](const auto& use) { return use.second.attempts.contains(hash); };
-    const auto found = std::ranges::find_if(uses, has_it);
-    if (found == uses.end()) continue;
-    return std::none_of(std::next(found), uses.end(), has_it) ? &found->first : nullptr;
-  }
-  return nullptr;
+  std::vector<const std::string*> locks = locks_with(by_subject(request), uses);
+  if (locks.empty()) locks = locks_with(by_shape(request), uses);
+  return locks.size() == 1 ? locks.front() : nullptr;
 }
 
-std::string text_of(const LockUses& uses) {
-  constexpr int hexadecimal = 16;
-  std::string text;
+LockAttempts attempts_to_keep(const LockUses& uses) {
+  LockAttempts kept;
   for (const auto& [lock, use] : uses) {
-    if (std::ranges::any_of(lock, [](unsigned char letter) { return letter < ' '; })) continue;
-    if (!text.empty()) text += '\n';
-    for (const std::uint32_t hash : use.attempts) {
-      std::array<char, 8> digits{};
-      text.append(
-          digits.data(),
-          std::to_chars(digits.data(), digits.data() + digits.size(), hash, hexadecimal).ptr);
-      text += ',';
-    }
-    if (!use.attempts.empty()) text.pop_back();
-    text += ' ' + lock;
+    std::erase_if(kept[lock] = use.attempts, [&](const AttemptRequest& request) {
+      const std::vector<const std::string*> owners = locks_with({request.shape}, uses);
+      return !request.subject.empty() && owners.size() == 1 && owners == locks_with(request, uses);
+    });
   }
-  return text;
+  return kept;
 }
 
-LockUses lock_uses_in(std::string_view text) {
-  constexpr int hexadecimal = 16;
-  LockUses uses;
-  for (const auto part : std::views::split(text, '\n')) {
-    const std::string_view line(part.begin(), part.end());
-    const std::size_t space = line.find(' ');
-    if (space == std::string_view::npos) continue;
-    LockUse& use = uses[std::string(line.substr(space + 1))];
-    for (const auto digits : std::views::split(line.substr(0, space), ',')) {
-      std::uint32_t hash = 0;
-      const std::string_view text_of_hash(digits.begin(), digits.end());
-      const char* const first = text_of_hash.data();
-      if (std::from_chars(first, first + text_of_hash.size(), hash, hexadecimal).ec == std::errc())
-        use.attempts.insert(hash);
+LockUses joined(const LockAttempts& kept, const LockUses& shown) {
+  LockUses known;
+  for (const auto& [lock, attempts] : kept) known[lock].attempts = attempts;
+  LockUses uses = known;
+  for (const auto& [lock, use] : shown) {
+    std::set<AttemptRequest>& attempts = uses[lock].attempts;
+    for (const AttemptRequest& request : use.attempts) {
+      // A kept shape stays with its lock, because its subjects were not kept.
+      if (!request.subject.empty() || locks_with(request, known).empty()) attempts.insert(request);
     }
   }
   return uses;

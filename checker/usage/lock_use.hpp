@@ -2,22 +2,21 @@
 // Learns a reported lock from its use, without knowing what any request means. The requests that
 // lead up to a hold are an attempt, and so are equal requests that lead to none.
 
-#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/events.hpp"
+#include "core/program_run.hpp"
 
 namespace lockstep {
 
 struct LockUse {
   /// The keys, tables, nodes and files of its attempts, without their IDs.
   std::set<std::string> data{};
-  /// Hashes of the requests of an attempt. Empty if they are invisible, as datagrams are.
-  std::set<std::uint32_t> attempts{};
+  /// The requests of an attempt. Empty if they are invisible, as datagrams are.
+  std::set<AttemptRequest> attempts{};
 };
 using LockUses = std::map<std::string, LockUse>;  // by the name in the `holds` line
 
@@ -30,10 +29,10 @@ LockUses learn_lock_uses(const Record& record, const EventLog& log);
 /// The lock that this request asks for; null if there is none, or if it may be several.
 const std::string* lock_attempted_by(const Event& request, const LockUses& uses);
 
-/// A scenario keeps the attempts, because a fault may prevent the first hold of its own run. The
-/// text has a line for each lock: its hashes with commas between them, a space, and its name.
-std::string text_of(const LockUses& uses);
-/// Ignores what it cannot read.
-LockUses lock_uses_in(std::string_view text);
+/// A scenario keeps the attempts, because a fault may prevent the first hold of its own run. It
+/// needs no subject of a request whose shape belongs to one lock.
+LockAttempts attempts_to_keep(const LockUses& uses);
+/// The attempts that a scenario has kept, with those that its own run shows.
+LockUses joined(const LockAttempts& kept, const LockUses& shown);
 
 }  // namespace lockstep

@@ -12,7 +12,7 @@
 #include "cli/output/explained_run.hpp"
 #include "cli/scaffold/source_hints.hpp"
 #include "core/events.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
 #include "engine/recorded/endpoint_report.hpp"
@@ -95,7 +95,7 @@ TextLines node_lines(const Outcome& outcome, const EventLog& log) {
 
 TextLines server_lines(const Scenario& scenario) {
   TextLines lines;
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(scenario);
   if (!loaded) return lines;
   for (const deployment::NodeGroup& service : (*loaded)->services)
     lines.push_back(deployment::describe_server(service));
@@ -119,7 +119,7 @@ bool names_variable(std::string text, const std::string& name) {
 /// The variables that a failed program's message names, that its code reads, and that are not set.
 std::set<std::string> missing_variables(const Outcome& outcome) {
   std::set<std::string> missing;
-  const auto loaded = deployment::deployment_of(outcome.scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(outcome.scenario);
   if (!loaded) return missing;
   for (const deployment::NodeGroup& group : (*loaded)->programs) {
     for (const ProgramError& error : outcome.program_errors) {
@@ -324,7 +324,7 @@ std::string dry_text(const std::vector<DrySection>& sections, bool is_verbose) {
 
 std::vector<std::string> omissions_of(const Scenario& scenario) {
   if (!runs_deployment(scenario)) return {};
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(scenario);
   return loaded ? (*loaded)->omissions : TextLines();
 }
 

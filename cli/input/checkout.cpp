@@ -4,9 +4,10 @@
 #include <filesystem>
 
 #include "cli/input/deployment_source.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/text/split_command.hpp"
 #include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/command.hpp"
@@ -16,22 +17,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Stands for the text of lockstep.toml, any part of which may be a secret.
-constexpr std::string_view definition_in_file = "{file}";
-
 fs::path real_path(const fs::path& path) {
   std::error_code absent;
   return fs::weakly_canonical(fs::absolute(path / "file"), absent).parent_path();
 }
 
 /// The relative paths by which the scenario's checkout can be recognized.
-std::vector<std::string> landmarks_of(const Settings& settings) {
-  const deployment::DeploymentSource source = deployment::source_of(settings);
-  if (source.file_name.ends_with(".toml")) return {source.file_name};
-  // Release 813cb53 wrote a definition for a program, and kept its command only as the name.
-  const bool is_named_by_command = source.command.empty() && settings.contains("name");
+std::vector<std::string> landmarks_of(const ProgramRun& programs) {
+  if (programs.file.ends_with(".toml")) return {fs::path(programs.file).filename()};
+  // An old scenario may have a definition for a program, and its command in place of a file.
   std::vector<std::string> words =
-      workers::split_command(is_named_by_command ? settings.text("name") : source.command);
+      split_command(programs.command.empty() ? programs.file : programs.command);
   std::erase_if(words, [](const std::string& word) { return word.starts_with('/'); });
   return words;
 }
@@ -51,8 +47,8 @@ fs::path checkout_above(const fs::path& start, const std::vector<std::string>& l
 }
 
 fs::path checkout_for(const Scenario& scenario, const fs::path& file) {
-  const std::vector<std::string> landmarks = landmarks_of(scenario.lock_settings);
-  fs::path saved = deployment::source_of(scenario.lock_settings).directory;
+  const std::vector<std::string> landmarks = landmarks_of(scenario.programs);
+  fs::path saved = scenario.programs.directory;
   std::error_code absent;
   // A scenario from a campaign has no file.
   const fs::path beside = fs::is_regular_file(file, absent) ? file.parent_path() / "." : "";
@@ -77,34 +73,33 @@ Checked<void> find_checkout(Scenario& scenario, const std::string& file) {
   if (found.empty()) {
     return complain({ExitCode::bad_file,
                      "the application's directory does not exist here",
-                     deployment::source_of(scenario.lock_settings).directory,
+                     scenario.programs.directory,
                      {},
                      "move the file into the application's checkout, or run this command there"});
   }
   const bool is_implied = !runs_deployment(scenario) && real_path(found) == real_path(".");
-  scenario.lock_settings.put("directory", is_implied ? "" : real_path(found).string());
-  const deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
-  if (source.text != definition_in_file) return {};
-  const std::string project = real_path(found) / source.file_name;
+  scenario.programs.directory = is_implied ? "" : real_path(found).string();
+  if (scenario.programs.file.empty() || !scenario.programs.definition.empty()) return {};
+  const std::string project = real_path(found) / fs::path(scenario.programs.file).filename();
   const FileResult<std::string> text = read_deployment_text(project);
   if (!text) return bad_file(project, {}, text.error());
-  scenario.lock_settings.put("definition", *text);
+  scenario.programs.definition = *text;
   return {};
 }
 
 std::string portable_scenario(Scenario scenario, const std::string& directory) {
   if (!uses_real_programs(scenario)) return write_scenario(scenario);
-  const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
+  const fs::path checkout = real_path(scenario.programs.directory);
   const fs::path place = real_path(directory);
   if (std::ranges::mismatch(checkout, place).in1 == checkout.end())
-    scenario.lock_settings.put("directory", checkout.lexically_relative(place).string());
+    scenario.programs.directory = checkout.lexically_relative(place).string();
   return write_scenario(scenario);
 }
 
 Scenario with_reference_to_file(Scenario scenario) {
-  const deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
+  const deployment::DeploymentSource source = deployment::source_of(scenario);
   if (source.file_name.ends_with(".toml") && has_landmark(source.directory, {source.file_name}))
-    scenario.lock_settings.put("definition", std::string(definition_in_file));
+    scenario.programs.definition.clear();
   return scenario;
 }
 
@@ -112,7 +107,7 @@ void note_checkout(const Scenario& scenario, const std::string& target, Terminal
   if (terminal.quiet || !uses_real_programs(scenario) || names_deployment(target) ||
       workers::names_program(target))
     return;
-  const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
+  const fs::path checkout = real_path(scenario.programs.directory);
   if (checkout == real_path(".")) return;
   terminal.err << "note: the programs run in " << printable(checkout.string()) << "\n";
 }

@@ -16,7 +16,7 @@ Checked<void> find_checkout(Scenario& scenario, const std::string& file);
 /// The text of a scenario for a file in `directory`. Inside the checkout, it has a relative path.
 std::string portable_scenario(Scenario scenario, const std::string& directory);
 
-/// Replaces the text of lockstep.toml with a reference, which find_checkout resolves.
+/// Leaves out the text of lockstep.toml, any part of which may be a secret. find_checkout reads it.
 Scenario with_reference_to_file(Scenario scenario);
 
 /// Says where the programs of a saved scenario run, unless that is the current directory.

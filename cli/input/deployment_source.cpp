@@ -62,7 +62,7 @@ Checked<Scenario> scenario_of_deployment(const std::string& path,
   const FileResult<std::string> text = read_deployment_text(file);
   if (!text) return bad_file(file, {}, text.error());
   const fs::path directory = fs::canonical(fs::absolute(file).parent_path(), absent);
-  return checked_deployment({*text, directory, fmt::format("{}", fmt::join(services, "\n"))}, file);
+  return checked_deployment({*text, directory, services}, file);
 }
 
 bool needs_deployment(const std::vector<std::string>& services) {
@@ -79,7 +79,7 @@ Checked<Scenario> deployment_of_program(const std::string& command,
   Checked<Scenario> scenario =
       checked_deployment({.text = {},
                           .directory = fs::canonical(directory.empty() ? "." : directory),
-                          .services = fmt::format("{}", fmt::join(services, "\n")),
+                          .services = services,
                           .command = command},
                          command);
   // The servers of a cluster use CPU time even while they are idle.
@@ -88,14 +88,14 @@ Checked<Scenario> deployment_of_program(const std::string& command,
 }
 
 Checked<void> check_deployment(Scenario& scenario, const std::string& scenario_path) {
-  if (uses_real_programs(scenario)) deployment::hide_secrets(scenario.lock_settings);
+  if (uses_real_programs(scenario)) deployment::hide_secrets(scenario);
   if (!runs_deployment(scenario)) return {};
-  deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
+  deployment::DeploymentSource source = deployment::source_of(scenario);
   std::error_code absent;
   const fs::path directory = fs::canonical(source.directory, absent);
   if (absent) return complain({ExitCode::bad_file, "directory not found", source.directory});
   source.directory = directory;
-  scenario.lock_settings.put("directory", source.directory);
+  scenario.programs.directory = source.directory;
   const auto loaded = deployment::load_deployment(source);
   if (!loaded) return bad_file(scenario_path + " (its definition)", source.text, loaded.error());
   return {};

@@ -17,8 +17,10 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/unknown_name.hpp"
 #include "formats/history/detect.hpp"
+#include "formats/scenario/program_options.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/split_command.hpp"
 #include "formats/text/suggest.hpp"
 #include "harness/injection/cluster_faults.hpp"
 #include "harness/injection/named_faults.hpp"
@@ -54,11 +56,11 @@ bool looks_like_file(const std::string& word) {
 /// A scenario names its program as it was typed, from the folder where it was.
 Checked<void> check_program(const Scenario& scenario) {
   if (scenario.lock != worker_lock) return {};
-  const std::string& command = scenario.lock_settings.text("command");
-  const std::vector<std::string> words = workers::split_command(command);
+  const std::string& command = scenario.programs.command;
+  const std::vector<std::string> words = split_command(command);
   std::error_code absent;
   const bool is_path = !words.empty() && words.front().find('/') != std::string::npos;
-  const fs::path directory = scenario.lock_settings.text("directory");
+  const fs::path directory = scenario.programs.directory;
   if (!words.empty() && (!is_path || fs::is_regular_file(directory / words.front(), absent)))
     return {};
   return complain({ExitCode::bad_file,
@@ -71,9 +73,9 @@ Checked<void> check_program(const Scenario& scenario) {
 Scenario scenario_of_program(const std::string& command, const std::string& directory) {
   Scenario scenario;
   scenario.lock = scenario.workload = worker_lock;
-  scenario.lock_settings.put("command", command);
+  scenario.programs.command = command;
   if (!directory.empty())
-    scenario.lock_settings.put("directory", fs::canonical(directory).string());
+    scenario.programs.directory = fs::canonical(directory).string();
   return scenario;
 }
 
@@ -123,7 +125,11 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
                        "write NAME=VALUE, such as --set lease=10s");
   }
   const std::string name = resolve_setting_alias(setting.substr(0, equals), scenario);
-  std::vector<std::string> known;
+  std::vector<std::string> known = program_options_of(scenario);
+  if (std::ranges::count(known, name) > 0) {
+    const auto done = set_program_option(scenario.programs, name, setting.substr(equals + 1));
+    return done ? Checked<void>() : wrong_usage(done.error().text, where);
+  }
   const Backend* backend = find_backend(scenario.lock);
   const Workload* workload = find_workload(scenario.workload);
   for (const auto& [parameters, settings] :
@@ -193,7 +199,7 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
   const std::string& text = request.services.back();
   const std::string where = "--service " + text;
   if (runs_deployment(scenario)) {
-    scenario.lock_settings.put("services", fmt::format("{}", fmt::join(request.services, "\n")));
+    scenario.programs.services = request.services;
     return {};
   }
   if (scenario.lock == worker_lock && request.services.size() > 1) {
@@ -204,20 +210,18 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
     return wrong_usage(fmt::format("{} has its own servers", scenario.lock), where,
                        "remove --service, which applies only to your own programs");
   }
-  scenario.lock_settings.put("service", text);
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  scenario.programs.services = {text};
+  const auto loaded = deployment::deployment_of(scenario);
   if (!loaded) return wrong_usage(loaded.error().text, where, loaded.error().advice);
   return {};
 }
 
 Checked<void> apply_start_date(Scenario& scenario) {
-  if (find_backend(scenario.lock)->guests == nullptr ||
-      !scenario.lock_settings.contains("start_date"))
-    return {};
-  const std::string date = workers::resolve_start_date(scenario.lock_settings.text("start_date"));
+  if (!uses_real_programs(scenario)) return {};
+  const std::string date = workers::resolve_start_date(scenario.programs.start_date);
   const Result<Duration> parsed = workers::parse_start_date(date);
   if (!parsed) return wrong_usage(parsed.error().text, "start_date");
-  scenario.lock_settings.put("start_date", date);
+  scenario.programs.start_date = date;
   return {};
 }
 

@@ -38,14 +38,14 @@ Scenario worker_scenario(const Library& library) {
   if (deployment::parse_cluster_choice(library.service)) {
     return deployment::scenario_of({.text = {},
                                     .directory = std::filesystem::current_path(),
-                                    .services = library.service,
+                                    .services = {library.service},
                                     .command = command},
                                    command);
   }
   Scenario scenario;
   scenario.lock = scenario.workload = worker_lock;
-  scenario.lock_settings.put("command", command);
-  scenario.lock_settings.put("service", library.service);
+  scenario.programs.command = command;
+  scenario.programs.services = {library.service};
   return scenario;
 }
 
@@ -62,18 +62,17 @@ Scenario scenario_with_independent_servers(const Library& library) {
                                nlohmann::json(library.service).dump());
   }
   Scenario scenario = deployment::scenario_of(source, source.command);
-  scenario.lock_settings.put("env", fmt::format("LOCKSTEP_SERVERS={}", fmt::join(hosts, ",")));
+  scenario.programs.environment["LOCKSTEP_SERVERS"] = fmt::to_string(fmt::join(hosts, ","));
   return scenario;
 }
 
 Scenario cluster_scenario(Library library) {
   const std::string name = library.command(failover_work);
-  deployment::DeploymentSource source{.text = {},
-                                      .directory = std::filesystem::current_path(),
-                                      .services = library.failover,
-                                      .command = name};
+  deployment::DeploymentSource source{
+      .text = {}, .directory = std::filesystem::current_path(), .command = name};
+  if (!library.failover.empty()) source.services = {library.failover};
   if (library.servers > 1) {
-    source.services = fmt::format("{}x {}", library.servers, library.service);
+    source.services = {fmt::format("{}x {}", library.servers, library.service)};
   } else if (!library.own_cluster.empty()) {
     // The paths in that text are relative to the library's directory.
     library.file = std::filesystem::absolute(library.file);

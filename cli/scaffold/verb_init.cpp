@@ -97,7 +97,7 @@ void add_needs_of_file(const fs::path& file, ProjectDraft& draft) {
     if (!draft.unused_builds.empty()) add_image_needs(draft.unused_builds, draft.workflow);
     return;
   }
-  const auto loaded = deployment::deployment_of(options->base.lock_settings);
+  const auto loaded = deployment::deployment_of(options->base);
   if (!loaded) return;
   for (const auto* groups : {&(*loaded)->services, &(*loaded)->programs, &(*loaded)->jobs}) {
     for (const deployment::NodeGroup& group : *groups) {
@@ -186,8 +186,7 @@ void print_init(const std::vector<std::string>& written, const std::vector<std::
     if (file.ends_with(".gitlab/lockstep.yml"))
       out << "Add it to .gitlab-ci.yml with: include: .gitlab/lockstep.yml\n";
   }
-  for (const std::string& file : kept)
-    out << "Kept the existing " << printable(file) << "\n";
+  for (const std::string& file : kept) out << "Kept the existing " << printable(file) << "\n";
   if (context.terminal.quiet) return;
   out << fmt::format("\nCheck the lines marked GUESS, and then run:\n\n  lockstep test{}{}\n",
                      draft.is_application ? " --dry-run" : "",

@@ -4,7 +4,7 @@
 
 #include <ranges>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "engine/recorded/request_choice.hpp"
 #include "findings/ledger_gaps.hpp"
 #include "programs/deployment/config/openapi.hpp"
@@ -131,7 +131,7 @@ void report_endpoints(const TestJob& job, const assess::Findings& findings,
   report.warnings.insert(report.warnings.begin(), notes.warnings.begin(), notes.warnings.end());
   settle_requests(notes, races, job.shard.count > 1, report.ledger);
   if (!runs_deployment(job.options.base) || job.has_only_saved_runs) return;
-  const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
+  const auto loaded = deployment::deployment_of(job.options.base);
   if (!loaded || (notes.endpoints.empty() && (*loaded)->openapi.empty())) return;
   note_lost_writers(notes, **loaded, races, report.ledger);
   Endpoints& endpoints = report.endpoints = notes.endpoints;

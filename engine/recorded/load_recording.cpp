@@ -6,7 +6,7 @@
 #include <ranges>
 
 #include "core/cancellation.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "engine/recorded/recording_gaps.hpp"
 #include "engine/recorded/request_choice.hpp"
 #include "formats/wording/plain.hpp"
@@ -22,7 +22,6 @@ namespace lockstep {
 namespace {
 
 using deployment::Deployment;
-using deployment::RecordedRequests;
 
 /// The end of the load ends such a run.
 constexpr Duration time_for_recording = 1h;
@@ -30,13 +29,9 @@ constexpr Duration least_time_for_request = 50ms;
 
 std::shared_ptr<const Deployment> deployment_with_recordings(const Scenario& scenario) {
   if (!runs_deployment(scenario)) return nullptr;
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(scenario);
   const auto is_recording = [](const deployment::Load& load) { return load.source.has_value(); };
   return loaded && std::ranges::any_of((*loaded)->loads, is_recording) ? *loaded : nullptr;
-}
-
-std::string recorded_in(const Scenario& scenario) {
-  return deployment::source_of(scenario.lock_settings).recorded;
 }
 
 class RecordingPreparation {
@@ -48,7 +43,7 @@ class RecordingPreparation {
         progress_(progress),
         all_(deployment::recorded_requests_of(deployment)) {}
 
-  deployment::RecordedLoads prepare() {
+  RecordedLoads prepare() {
     for (std::size_t i = 0; i < deployment_.loads.size(); ++i) {
       const std::optional<deployment::RecordingSource>& source = deployment_.loads[i].source;
       if (source && source->tests.empty()) note_size(i, source->har, " " + source->summary);
@@ -58,37 +53,38 @@ class RecordingPreparation {
     if (all_.empty() || CancellationScope::is_cancelled()) return {};
     const TestProgress::Phase phase(progress_,
                                     "replaying " + counted(all_.size(), "recorded request"));
-    if (!busy_) busy_ = run_with(recorded_setting, deployment::recorded_text({all_, true}));
+    if (!busy_) busy_ = run_with(&ProgramRun::recorded, SharedLoads({all_, true}));
     if (!has_started(*busy_)) {
       note_unreplayed(all_, deployment_, notes_);
       return {};
     }
-    busy_->scenario.lock_settings.put(only_loads_setting, std::string(all_loads));
+    busy_->scenario.programs.only_loads.clear();
     directed::FreshRuns fresh = assess::fresh_runs(job_.bounds);
     directed::Replay replay(*busy_, fresh);
     RecordedRequests chosen = chosen_requests(all_, deployment_, replay, progress_, notes_);
     if (!replay.obstacle.empty())
       add_gap("the recorded requests could not be replayed",
               "Fix this problem: " + without_entered_values(replay.obstacle, deployment_) + ".");
-    notes_.lines.push_back(fmt::format(
-        "{} to {} are raced, after {} that only prepare their data",
-        counted(static_cast<std::uint64_t>(
-                    std::ranges::count(chosen, true, &deployment::RecordedRequest::is_raced)),
-                "request"),
-        counted(static_cast<std::uint64_t>(std::ranges::count(std::views::values(notes_.endpoints),
-                                                              EndpointStatus::not_raced)),
-                "endpoint"),
-        std::ranges::count(chosen, false, &deployment::RecordedRequest::is_raced)));
+    notes_.lines.push_back(
+        fmt::format("{} to {} are raced, after {} that only prepare their data",
+                    counted(static_cast<std::uint64_t>(
+                                std::ranges::count(chosen, true, &RecordedRequest::is_raced)),
+                            "request"),
+                    counted(static_cast<std::uint64_t>(std::ranges::count(
+                                std::views::values(notes_.endpoints), EndpointStatus::not_raced)),
+                            "endpoint"),
+                    std::ranges::count(chosen, false, &RecordedRequest::is_raced)));
     return {std::move(chosen), deployment_.invariants.empty() && !replay.has_seen_lock};
   }
 
  private:
-  Outcome run_with(std::string_view setting, const std::string& value) const {
+  template <class Value>
+  Outcome run_with(Value ProgramRun::* member, const Value& value) const {
     Scenario scenario = directed::fault_free(job_.options.base);
     scenario.duration = time_for_recording;
-    scenario.lock_settings.put(setting, value);
-    scenario.lock_settings.put(ensure_rivals_setting, true);
-    scenario.lock_settings.put(all_waiters_setting, true);
+    scenario.programs.*member = value;
+    scenario.programs.ensures_rivals = true;
+    scenario.programs.checks_all_waiters = true;
     return run(scenario,
                {.judge = false, .event_limit = job_.bounds.events, .check_cpu_time = false});
   }
@@ -104,7 +100,7 @@ class RecordingPreparation {
   }
 
   void note_size(std::size_t load, const std::string& name, const std::string& rest) {
-    const auto count = std::ranges::count_if(all_, [&](const deployment::RecordedRequest& one) {
+    const auto count = std::ranges::count_if(all_, [&](const RecordedRequest& one) {
       return one.recording == load + 1 && one.is_http();
     });
     notes_.lines.push_back(
@@ -113,13 +109,11 @@ class RecordingPreparation {
 
   void run_tests(std::size_t load) {
     const TestProgress::Phase phase(progress_, "running the tests");
-    Outcome outcome = run_with(only_loads_setting, std::to_string(load + 1));
+    Outcome outcome = run_with(&ProgramRun::only_loads, LoadNumbers{load + 1});
     if (!has_started(outcome)) return;
     const LoadEvidence& tests = outcome.record.events->loads.at(load);
-    const deployment::RecordedLoads recorded =
-        deployment::parse_recorded(tests.recorded).value_or(deployment::RecordedLoads());
-    const RecordedRequests& requests = recorded.requests;
-    note_unsent_requests(recorded.unsent, deployment_, load, notes_);
+    const RecordedRequests& requests = tests.recorded;
+    note_unsent_requests(tests.unsent, deployment_, load, notes_);
     const bool has_ended =
         tests.first_reply.starts_with("exited") || tests.first_reply.starts_with("was killed");
     const bool was_simulated =
@@ -131,7 +125,7 @@ class RecordingPreparation {
                               deployment::recorded_requests_of(deployment_).size();
     std::ranges::move(deployment::renumbered(requests, first), std::back_inserter(all_));
     note_size(load, tests.name, ", and it " + ending);
-    if (std::ranges::none_of(requests, &deployment::RecordedRequest::is_http)) {
+    if (std::ranges::none_of(requests, &RecordedRequest::is_http)) {
       return add_gap(
           fmt::format("the tests sent no HTTP request to {}", tests.group),
           fmt::format(
@@ -161,7 +155,7 @@ class RecordingPreparation {
 /// Under faults, each sender should get through its requests twice.
 Duration time_for_two_turns(const RecordedRequests& requests, const Deployment& deployment) {
   Duration time{};
-  for (const deployment::RecordedRequest& request : requests)
+  for (const RecordedRequest& request : requests)
     time += 2 * (deployment.loads[request.recording - 1].interval + least_time_for_request);
   return std::chrono::ceil<std::chrono::seconds>(time);
 }
@@ -171,10 +165,10 @@ Duration time_for_two_turns(const RecordedRequests& requests, const Deployment& 
 Checked<void> check_recording_files(const TestJob& job) {
   const Scenario& base = job.options.base;
   if (!runs_deployment(base) || job.has_only_saved_runs) return {};
-  const auto loaded = deployment::deployment_of(base.lock_settings);
+  const auto loaded = deployment::deployment_of(base);
   if (!loaded) return {};
   for (const deployment::Load& load : (*loaded)->loads) {
-    if (!load.source || !load.source->error || !recorded_in(base).empty()) continue;
+    if (!load.source || !load.source->error || base.programs.recorded) continue;
     const std::filesystem::path file =
         std::filesystem::path((*loaded)->directory) / load.source->har;
     return bad_file(std::filesystem::proximate(file), {}, *load.source->error);
@@ -189,30 +183,29 @@ Checked<void> check_recording_files(const TestJob& job) {
 TestJob with_recorded_loads(TestJob job, TestProgress& progress,
                             std::function<bool()> should_stop) {
   Scenario& base = job.options.base;
-  if (!runs_deployment(base) || !recorded_in(base).empty()) return job;
+  if (!runs_deployment(base) || base.programs.recorded) return job;
   for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
     for (const SavedRunOfTest& saved : job.*list) {
       note_missing_values(saved.path, saved.trial.scenario, job.recording);
-      if (job.has_only_saved_runs)
-        base.lock_settings.put(recorded_setting, recorded_in(saved.trial.scenario));
+      if (job.has_only_saved_runs) base.programs.recorded = saved.trial.scenario.programs.recorded;
     }
   }
   const std::shared_ptr<const Deployment> deployment = deployment_with_recordings(base);
   if (!deployment) return job;
-  if (!recorded_in(base).empty()) {
+  if (base.programs.recorded) {
     for (const std::string& warning : deployment->warnings)
       deployment::add_once(job.warnings, warning);
     return job;
   }
   const CancellationScope scope(std::move(should_stop));
-  const deployment::RecordedLoads loads =
-      job.has_only_saved_runs ? deployment::RecordedLoads()
-                              : RecordingPreparation(job, *deployment, progress).prepare();
+  const RecordedLoads loads = job.has_only_saved_runs
+                                  ? RecordedLoads()
+                                  : RecordingPreparation(job, *deployment, progress).prepare();
   if (CancellationScope::is_cancelled()) {
     job.recording = {.gaps = {{GapKind::out_of_time, "the test ended while it recorded its load",
                                "Give it more time, or record fewer tests."}}};
   }
-  base.lock_settings.put(recorded_setting, deployment::recorded_text(sealed(loads, *deployment)));
+  base.programs.recorded = SharedLoads(deployment::sealed(loads, *deployment));
   if (!deployment->duration && !job.request.scenario.duration)
     base.duration = std::max(base.duration, time_for_two_turns(loads.requests, *deployment));
   return job;
@@ -220,16 +213,14 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
 
 Scenario with_needed_requests(Scenario scenario) {
   const Order order = order_in(scenario);
-  if (order.units.empty() || recorded_in(scenario).empty()) return scenario;
-  Result<deployment::RecordedLoads> loads = deployment::parse_recorded(recorded_in(scenario));
-  if (!loads) return scenario;
+  if (order.units.empty() || !scenario.programs.recorded) return scenario;
+  RecordedLoads loads = *scenario.programs.recorded;
   const auto is_unused = [&](std::size_t load) {
     return std::ranges::count(order.units, load, &OrderedUnit::load) == 0;
   };
-  std::erase_if(loads->requests, [&](const auto& request) { return is_unused(request.number); });
-  for (deployment::RecordedRequest& request : loads->requests)
-    std::erase_if(request.needs, is_unused);
-  scenario.lock_settings.put(recorded_setting, deployment::recorded_text(*loads));
+  std::erase_if(loads.requests, [&](const auto& request) { return is_unused(request.number); });
+  for (RecordedRequest& request : loads.requests) std::erase_if(request.needs, is_unused);
+  scenario.programs.recorded = SharedLoads(std::move(loads));
   return scenario;
 }
 

@@ -11,7 +11,7 @@ namespace lockstep {
 /// Refuses a HAR file or an OpenAPI file that the job needs and that cannot be read.
 Checked<void> check_recording_files(const TestJob& job);
 
-/// Runs the tests, replays the recordings, and sets recorded_setting and TestJob::recording.
+/// Runs the tests, replays the recordings, and sets ProgramRun::recorded and TestJob::recording.
 TestJob with_recorded_loads(TestJob job, TestProgress& progress, std::function<bool()> should_stop);
 
 /// A directed run keeps only the recorded requests that it sends.

@@ -12,8 +12,8 @@ using deployment::RequestValue;
 constexpr std::size_t most_values_of_session_id = 6;
 
 /// The values by which a request names its user and its objects.
-bool is_name(const RequestValue& value, const deployment::RecordedRequest& request) {
-  return !value.is_piece && value.value.find(deployment::link_mark) == std::string::npos &&
+bool is_name(const RequestValue& value, const RecordedRequest& request) {
+  return !value.is_piece && value.value.find(link_mark) == std::string::npos &&
          (value.part == RequestValue::Part::path
               ? request.name.find("/" + value.value) == std::string::npos
               : value.part == RequestValue::Part::header && value.name == "user");
@@ -26,7 +26,7 @@ struct CookieHistory {
   std::size_t changes = 0;
 };
 
-void add_session_hints(const deployment::RecordedRequests& requests,
+void add_session_hints(const RecordedRequests& requests,
                        const std::vector<directed::ReplayedRequest>& replayed,
                        directed::NeedHints& hints) {
   std::map<std::size_t, std::map<std::string, CookieHistory>> jars;  // by visitor
@@ -50,17 +50,17 @@ void add_session_hints(const deployment::RecordedRequests& requests,
 
 }  // namespace
 
-directed::NeedHints need_hints_of(const deployment::RecordedRequests& requests,
+directed::NeedHints need_hints_of(const RecordedRequests& requests,
                                   const std::vector<directed::ReplayedRequest>& replayed) {
   directed::NeedHints hints;
   add_session_hints(requests, replayed, hints);
   std::map<std::string, std::size_t> creators;  // by the values that they have sent
   for (std::size_t i = 0; i < requests.size(); ++i) {
-    const deployment::RecordedRequest& request = requests[i];
-    for (const deployment::Link& link : request.links) {
+    const RecordedRequest& request = requests[i];
+    for (const ResponseLink& link : request.links) {
       if (link.source != 0) hints.certain[request.number].push_back(link.source);
     }
-    directed::LoadNumbers& likely = hints.likely[request.number];
+    LoadNumbers& likely = hints.likely[request.number];
     const bool writes = replayed[i].has_changed_data();
     for (const RequestValue& value : deployment::values_of(request)) {
       // A program may remember a login, so no experiment can show that its user is not needed.

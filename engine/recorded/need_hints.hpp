@@ -7,7 +7,7 @@
 namespace lockstep {
 
 /// `replayed` has one item for each request.
-directed::NeedHints need_hints_of(const deployment::RecordedRequests& requests,
+directed::NeedHints need_hints_of(const RecordedRequests& requests,
                                   const std::vector<directed::ReplayedRequest>& replayed);
 
 }  // namespace lockstep

@@ -15,8 +15,6 @@
 namespace lockstep {
 namespace {
 
-using directed::LoadNumbers;
-
 /// As something that others need, one request can stand in for another of its kind.
 std::vector<std::string> kinds_of(const ReplayedRecording& recording) {
   std::vector<std::string> kinds;
@@ -140,12 +138,12 @@ class CopyChoice {
   std::map<std::string, std::size_t> first_of_kind_;
 };
 
-deployment::RecordedRequests with_their_needs(const std::set<std::size_t>& raced,
-                                              deployment::SharedObjects& shared) {
+RecordedRequests with_their_needs(const std::set<std::size_t>& raced,
+                                  deployment::SharedObjects& shared) {
   std::set<std::size_t> kept = raced;
   for (const std::size_t number : raced)
     kept.insert(shared.at(number).needs.begin(), shared.at(number).needs.end());
-  deployment::RecordedRequests requests;
+  RecordedRequests requests;
   for (const std::size_t number : kept) {
     requests.push_back(shared.at(number));
     requests.back().is_raced = raced.contains(number);
@@ -155,9 +153,10 @@ deployment::RecordedRequests with_their_needs(const std::set<std::size_t>& raced
 
 }  // namespace
 
-deployment::RecordedRequests raced_copies(
-    const ReplayedRecording& recording, const std::vector<std::vector<std::size_t>>& chosen,
-    directed::Replay& replay, const std::function<void(const deployment::RecordedRequests&)>& use) {
+RecordedRequests raced_copies(const ReplayedRecording& recording,
+                              const std::vector<std::vector<std::size_t>>& chosen,
+                              directed::Replay& replay,
+                              const std::function<void(const RecordedRequests&)>& use) {
   CopyChoice choice(recording, replay);
   std::vector<CopiedCase> cases;
   for (const std::vector<std::size_t>& originals : chosen) cases.push_back(choice.copy(originals));

@@ -11,8 +11,9 @@ namespace lockstep {
 
 /// `chosen` has the indices of some requests of each case, whose `needs` are set. `use` must give
 /// its requests to the replay. The result also has the requests that the raced ones need.
-deployment::RecordedRequests raced_copies(
-    const ReplayedRecording& recording, const std::vector<std::vector<std::size_t>>& chosen,
-    directed::Replay& replay, const std::function<void(const deployment::RecordedRequests&)>& use);
+RecordedRequests raced_copies(const ReplayedRecording& recording,
+                              const std::vector<std::vector<std::size_t>>& chosen,
+                              directed::Replay& replay,
+                              const std::function<void(const RecordedRequests&)>& use);
 
 }  // namespace lockstep

@@ -12,8 +12,6 @@
 namespace lockstep {
 namespace {
 
-using deployment::UnsentRequest;
-
 bool is_excused_by(const deployment::Words& patterns, const UnsentRequest& request) {
   const std::string method = deployment::split_once(request.endpoint, ' ').first;
   const deployment::Words names =
@@ -47,16 +45,15 @@ std::pair<std::string, std::string> words_for_unsent(UnsentRequest::Reason reaso
       return {"the HAR file lacks all or part of the body",
               R"(Record with Playwright's content: "attach", or add the body as postData.text.)"};
     case UnsentRequest::Reason::too_large:
-      return {fmt::format("a recorded body can have at most {} MiB",
-                          deployment::largest_recorded_body >> 20),
+      return {fmt::format("a recorded body can have at most {} MiB", largest_recorded_body >> 20),
               "Record a smaller upload."};
     case UnsentRequest::Reason::stream:
       return {"Lockstep does not replay WebSockets and event streams",
               "Test what they change with a load that has a `command`."};
     case UnsentRequest::Reason::too_many:
-      return {fmt::format("a recording can have at most {} requests",
-                          grouped(deployment::most_recorded_requests)),
-              "Divide it into several recordings."};
+      return {
+          fmt::format("a recording can have at most {} requests", grouped(most_recorded_requests)),
+          "Divide it into several recordings."};
   }
   return {};
 }
@@ -72,9 +69,8 @@ bool is_taken_by_other_load(const UnsentRequest& request, const deployment::Depl
 
 }  // namespace
 
-void note_unsent_requests(const deployment::UnsentRequests& unsent,
-                          const deployment::Deployment& deployment, std::size_t load,
-                          RecordingNotes& notes) {
+void note_unsent_requests(const UnsentRequests& unsent, const deployment::Deployment& deployment,
+                          std::size_t load, RecordingNotes& notes) {
   const deployment::RecordingSource& source = *deployment.loads.at(load).source;
   const auto is_recording = [](const deployment::Load& one) { return one.source.has_value(); };
   const bool has_several = std::ranges::count_if(deployment.loads, is_recording) > 1;
@@ -106,8 +102,8 @@ void note_unsent_requests(const deployment::UnsentRequests& unsent,
 
 void note_missing_values(const std::string& finding, const Scenario& scenario,
                          RecordingNotes& notes) {
-  if (deployment::source_of(scenario.lock_settings).recorded.empty()) return;
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  if (!scenario.programs.recorded) return;
+  const auto loaded = deployment::deployment_of(scenario);
   if (!loaded || (*loaded)->missing_values.empty()) return;
   notes.gaps.push_back(
       {GapKind::unchecked_saved_run,

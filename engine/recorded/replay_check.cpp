@@ -12,7 +12,6 @@
 namespace lockstep {
 namespace {
 
-using deployment::RecordedRequest;
 using directed::ReplayedRequest;
 using directed::ResponseRole;
 using DifferenceKind = ReplayDifference::Kind;
@@ -53,7 +52,7 @@ bool has_type_of_error(const RecordedRequest& request, const ReplayedRequest& re
 /// The distinct successful responses to each GET request.
 using RecordedPages = std::map<std::string, std::vector<const RecordedRequest*>>;
 
-RecordedPages recorded_pages_of(const deployment::RecordedRequests& requests) {
+RecordedPages recorded_pages_of(const RecordedRequests& requests) {
   constexpr std::size_t most_pages_of_target = 8;
   RecordedPages pages;
   for (const RecordedRequest& request : requests) {
@@ -97,7 +96,7 @@ ReplayDifference difference_of(const RecordedRequest& request, const ReplayedReq
 
 }  // namespace
 
-std::vector<ReplayDifference> differences_of(const deployment::RecordedRequests& requests,
+std::vector<ReplayDifference> differences_of(const RecordedRequests& requests,
                                              const std::vector<ReplayedRequest>& replayed) {
   const RecordedPages pages = recorded_pages_of(requests);
   std::vector<ReplayDifference> differences;

@@ -27,8 +27,7 @@ struct ReplayDifference {
 
 /// One for each of `replayed`, which may end before `requests` does.
 std::vector<ReplayDifference> differences_of(
-    const deployment::RecordedRequests& requests,
-    const std::vector<directed::ReplayedRequest>& replayed);
+    const RecordedRequests& requests, const std::vector<directed::ReplayedRequest>& replayed);
 
 /// Why a request with this difference was not tested.
 Gap obstacle_of(const ReplayDifference& difference);

@@ -16,7 +16,6 @@
 namespace lockstep {
 namespace {
 
-using deployment::RecordedRequest;
 using deployment::RequestValue;
 using directed::ReplayedRequest;
 using Traits = std::set<std::string>;
@@ -113,7 +112,7 @@ class CaseSorter {
   bool have_same_values(std::size_t one, std::size_t other) const {
     const auto sessions_of = [this](std::size_t i) {
       const auto session = recording_.hints.session.find(recording_.requests[i].number);
-      return session == recording_.hints.session.end() ? directed::LoadNumbers() : session->second;
+      return session == recording_.hints.session.end() ? LoadNumbers() : session->second;
     };
     return sessions_of(one) == sessions_of(other) &&
            std::ranges::equal(values_[one], values_[other], {}, &RequestValue::value,
@@ -180,7 +179,7 @@ class CaseSorter {
     for (const RequestValue& value : values_[i])
       traits.insert(fmt::format("{} {}", field_of(value), hash(value.value)));
     if (i != first && !have_met(recording_.replayed[first], recording_.replayed[i])) return traits;
-    for (const deployment::Link& link : request.links)
+    for (const ResponseLink& link : request.links)
       traits.insert(fmt::format("link {} {}", link.source, link.selector));
     const auto session = recording_.hints.session.find(request.number);
     if (session != recording_.hints.session.end())

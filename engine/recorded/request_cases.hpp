@@ -20,7 +20,7 @@ struct RequestCase {
 };
 
 struct ReplayedRecording {
-  deployment::RecordedRequests requests{};
+  RecordedRequests requests{};
   std::vector<directed::ReplayedRequest> replayed{};  // one for each of `requests`
   deployment::Variables hidden{};                     // the values of their placeholders
   directed::NeedHints hints{};

@@ -16,8 +16,6 @@
 namespace lockstep {
 namespace {
 
-using deployment::RecordedRequest;
-using deployment::RecordedRequests;
 using directed::ReplayedRequest;
 using RequestIndices = std::vector<std::size_t>;
 
@@ -86,7 +84,7 @@ class RequestChoice {
     std::map<std::size_t, std::string> groups;
     for (const RecordedRequest& one : requests)
       groups[one.number] = one.is_http() ? one.group : deployment_.loads[one.recording - 1].group;
-    replay_.use(deployment::recorded_text({requests}), std::move(groups));
+    replay_.use(requests, std::move(groups));
   }
 
   bool is_skipped(const RecordedRequest& request) const {
@@ -97,8 +95,8 @@ class RequestChoice {
     return std::ranges::any_of(deployment_.loads[request.recording - 1].source->skipped, matches);
   }
 
-  directed::LoadNumbers first_numbers(std::size_t count) const {
-    directed::LoadNumbers numbers;
+  LoadNumbers first_numbers(std::size_t count) const {
+    LoadNumbers numbers;
     for (std::size_t i = 0; i < count; ++i) numbers.push_back(all_[i].number);
     return numbers;
   }
@@ -243,7 +241,7 @@ class RequestChoice {
   /// work after its response.
   void sort_requests_without_store(const RequestIndices& indices, RequestIndices& to_race) {
     std::set<std::string> endpoints;
-    directed::LoadNumbers numbers;
+    LoadNumbers numbers;
     for (const std::size_t i : indices) {
       if (endpoints.insert(all_[i].name).second) numbers.push_back(all_[i].number);
     }

@@ -10,17 +10,15 @@
 namespace lockstep {
 
 /// "POST /orders (request 12)", with its load if the test has several recordings.
-LedgerKey ledger_key_of(const deployment::RecordedRequest& request,
-                        const deployment::Deployment& deployment);
+LedgerKey ledger_key_of(const RecordedRequest& request, const deployment::Deployment& deployment);
 
 /// Gives each request an entry as not tested.
-void note_unreplayed(const deployment::RecordedRequests& all,
-                     const deployment::Deployment& deployment, RecordingNotes& notes);
+void note_unreplayed(const RecordedRequests& all, const deployment::Deployment& deployment,
+                     RecordingNotes& notes);
 
 /// `all` must not be empty. The result has the same first number.
-deployment::RecordedRequests chosen_requests(const deployment::RecordedRequests& all,
-                                             const deployment::Deployment& deployment,
-                                             directed::Replay& replay, TestProgress& progress,
-                                             RecordingNotes& notes);
+RecordedRequests chosen_requests(const RecordedRequests& all,
+                                 const deployment::Deployment& deployment, directed::Replay& replay,
+                                 TestProgress& progress, RecordingNotes& notes);
 
 }  // namespace lockstep

@@ -11,7 +11,6 @@
 namespace lockstep {
 namespace {
 
-using deployment::RecordedRequests;
 using ReplayedRequests = std::vector<directed::ReplayedRequest>;
 
 /// A segment of a path is an ID if the statements select by it, and other requests have another

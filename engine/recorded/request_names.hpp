@@ -7,7 +7,7 @@
 namespace lockstep {
 
 /// `replayed` has one item for each request.
-void name_requests(deployment::RecordedRequests& requests,
+void name_requests(RecordedRequests& requests,
                    const std::vector<directed::ReplayedRequest>& replayed);
 
 }  // namespace lockstep

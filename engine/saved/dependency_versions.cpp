@@ -10,6 +10,7 @@
 #include "cli/build.hpp"
 #include "cli/output/file.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
@@ -55,7 +56,7 @@ void add_command(const deployment::NodeGroup& group, Versions& versions) {
   std::string line(256, '\0');
   std::ifstream(file).getline(line.data(), std::ssize(line));
   if (!line.starts_with("#!")) return;
-  words = workers::split_command(line.substr(2, line.find('\0') - 2));
+  words = split_command(line.substr(2, line.find('\0') - 2));
   if (words.size() > 1 && words.front().ends_with("/env")) words.erase(words.begin());
   if (!words.empty()) add_executable(find_in_path(words.front(), {}), versions);
 }
@@ -65,7 +66,7 @@ void add_command(const deployment::NodeGroup& group, Versions& versions) {
 Versions dependency_versions(const Scenario& scenario) {
   Versions versions{{"lockstep", build_version()}};
   if (!uses_real_programs(scenario)) return versions;
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(scenario);
   if (!loaded) return versions;
   for (const auto* groups : {&(*loaded)->services, &(*loaded)->programs}) {
     for (const deployment::NodeGroup& group : *groups) {

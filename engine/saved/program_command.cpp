@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "programs/workers/command.hpp"
+#include "formats/text/split_command.hpp"
 
 namespace lockstep {
 namespace {
@@ -30,9 +30,9 @@ std::optional<fs::path> file_named_by(const std::string& word, const fs::path& d
 /// The words of the argument of `sh -c` count as words of the command.
 std::vector<std::string> words_in(const std::string& command) {
   std::vector<std::string> words;
-  for (const std::string& word : workers::split_command(command)) {
+  for (const std::string& word : split_command(command)) {
     const bool is_script = !words.empty() && words.back() == "-c";
-    std::ranges::copy(is_script ? workers::split_command(word) : std::vector{word},
+    std::ranges::copy(is_script ? split_command(word) : std::vector{word},
                       std::back_inserter(words));
   }
   return words;
@@ -52,7 +52,7 @@ std::vector<std::string> words_of_script(const fs::path& file) {
     return std::string_view("\"';()").find(c) != std::string_view::npos;
   };
   std::ranges::replace_if(text, is_syntax, ' ');
-  return workers::split_command(text);
+  return split_command(text);
 }
 
 void add_files_of_script(const fs::path& script, const fs::path& directory,

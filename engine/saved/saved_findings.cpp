@@ -10,27 +10,39 @@
 
 #include "cli/build.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "engine/saved/program_command.hpp"
 #include "engine/saved/project_files.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
+#include "formats/scenario/program_options.hpp"
+#include "formats/text/split_command.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
 
+/// `programs` with what differs between two checkouts of one project.
+ProgramRun in_checkout_of(const ProgramRun& other, ProgramRun programs) {
+  for (const auto member : {&ProgramRun::file, &ProgramRun::definition, &ProgramRun::directory,
+                            &ProgramRun::command, &ProgramRun::start_date})
+    programs.*member = other.*member;
+  programs.images = other.images;
+  return programs;
+}
+
 /// The saved seed, faults and timing, with today's programs and the settings that the user gave.
 Scenario with_current_target(Scenario saved, const DrawOptions& options) {
   const Scenario& base = options.base;
-  std::vector<std::string> names{"name",     "definition", "directory", "command",   "service",
-                                 "services", "env",        "images",    "start_date"};
-  names.insert(names.end(), options.given.begin(), options.given.end());
+  const std::vector<std::string>& names = options.given;
+  saved.programs = in_checkout_of(base.programs, saved.programs);
+  saved.programs.services = base.programs.services;
+  saved.programs.environment = base.programs.environment;
+  for (const std::string& name : names) copy_program_option(name, base.programs, saved.programs);
   for (const Settings::Entry& entry : base.lock_settings.entries()) {
     if (std::ranges::count(names, entry.name) > 0) saved.lock_settings.put(entry.name, entry.value);
   }
@@ -41,18 +53,11 @@ Scenario with_current_target(Scenario saved, const DrawOptions& options) {
 }
 
 fs::path directory_of_programs(const Scenario& scenario) {
-  const std::string named =
-      uses_real_programs(scenario) ? deployment::source_of(scenario.lock_settings).directory : "";
-  return named.empty() ? "." : named;
+  return scenario.programs.directory.empty() ? "." : scenario.programs.directory;
 }
 
 ProgramCommand command_in(const Scenario& scenario) {
-  return read_command(deployment::source_of(scenario.lock_settings).command,
-                      directory_of_programs(scenario));
-}
-
-std::string text_of_setting(const Scenario& scenario, const char* name) {
-  return scenario.lock_settings.contains(name) ? scenario.lock_settings.text(name) : "";
+  return read_command(scenario.programs.command, directory_of_programs(scenario));
 }
 
 /// For a finding whose scenario cannot be loaded. It may be damaged, or need another plugin.
@@ -66,16 +71,17 @@ Kinship kinship_by_target(const TestJob& job, const std::string& target) {
   return kinship_of(read_command(target, directory_of_programs(base)), command_in(base));
 }
 
+bool has_same_servers(const Scenario& saved, const Scenario& today) {
+  if (runs_deployment(today)) return saved.programs.services == today.programs.services;
+  return service_of_worker(saved.programs.services) == service_of_worker(today.programs.services);
+}
+
 Kinship kinship_of_scenarios(const Scenario& saved, const Scenario& today) {
   if (saved.lock != today.lock) return Kinship::other;
   if (!uses_real_programs(today)) return Kinship::same;
-  if (text_of_setting(saved, "command").empty() != text_of_setting(today, "command").empty())
-    return Kinship::other;
+  if (saved.programs.command.empty() != today.programs.command.empty()) return Kinship::other;
   const Kinship kinship = kinship_of(command_in(saved), command_in(today));
-  const bool has_same_servers = std::ranges::all_of(
-      std::array{"service", "services"},
-      [&](auto name) { return text_of_setting(saved, name) == text_of_setting(today, name); });
-  return kinship == Kinship::same && !has_same_servers ? Kinship::variant : kinship;
+  return kinship == Kinship::same && !has_same_servers(saved, today) ? Kinship::variant : kinship;
 }
 
 Kinship kinship_of_finding(const TestJob& job, const std::string& path, const FindingNotes& notes,
@@ -97,15 +103,12 @@ Kinship kinship_of_finding(const TestJob& job, const std::string& path, const Fi
 
 /// Whether an option such as --lease or --env may have fixed the finding.
 bool has_other_options(const Scenario& saved, const Scenario& today) {
-  constexpr std::array<std::string_view, 7> of_this_checkout{
-      "name", "definition", "directory", "command", "images", "start_date", warm_up_setting};
-  const auto is_other = [&](const Settings::Entry& entry) {
-    return std::ranges::count(of_this_checkout, entry.name) == 0 &&
-           std::ranges::count(saved.lock_settings.entries(), entry) == 0;
-  };
-  return std::ranges::any_of(today.lock_settings.entries(), is_other) ||
-         saved.resource != today.resource || saved.seed != today.seed ||
-         (saved.clients != today.clients && !runs_deployment(today));
+  ProgramRun programs = in_checkout_of(saved.programs, today.programs);
+  programs.warms_up = saved.programs.warms_up;
+  programs.services = saved.programs.services;
+  return programs != saved.programs || !has_same_servers(saved, today) ||
+         saved.lock_settings != today.lock_settings || saved.resource != today.resource ||
+         saved.seed != today.seed || (saved.clients != today.clients && !runs_deployment(today));
 }
 
 /// A model's run is the same on every machine, so only another version of Lockstep can hide its
@@ -220,7 +223,7 @@ Checked<std::string> project_for_finding(const std::string& finding) {
     return notes->target.empty() ? file : "";
   const Checked<SavedRun> run = load_run(finding);
   if (!run) return complain(run.error());
-  const deployment::DeploymentSource source = deployment::source_of(run->scenario.lock_settings);
+  const deployment::DeploymentSource source = deployment::source_of(run->scenario);
   const std::string file = fs::proximate(fs::path(source.directory) / source.file_name);
   const bool has_file = source.file_name.ends_with(".toml") && source.services.empty();
   std::error_code absent;
@@ -238,7 +241,7 @@ void choose_findings_directory(TestJob& job, const ProjectFile& project, bool is
   } else {
     const Scenario& base = job.options.base;
     const bool is_own = needs_plug_in(base) || uses_real_programs(base);
-    const std::vector<std::string> words = workers::split_command(job.target);
+    const std::vector<std::string> words = split_command(job.target);
     const bool is_here = std::ranges::none_of(words, [](const std::string& word) {
       return (word.starts_with('/') && !word.starts_with("/usr/") && !word.starts_with("/bin/")) ||
              word.starts_with("../");

@@ -6,7 +6,7 @@
 #include <ranges>
 
 #include "core/cancellation.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "engine/test/acceptance.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/analysis/source_lines.hpp"
@@ -39,9 +39,7 @@ bool has_frames(const Outcome& run) {
 
 /// Today's recording has other numbers for its loads, so the finding itself names its requests.
 directed::SavedRace race_of(const SavedRunOfTest& saved) {
-  const Settings& settings = saved.trial.scenario.lock_settings;
-  const bool is_recorded =
-      settings.contains(recorded_setting) && !settings.text(recorded_setting).empty();
+  const bool is_recorded = static_cast<bool>(saved.trial.scenario.programs.recorded);
   return {saved.trial.scenario, is_recorded ? directed::race_named_in(saved.notes.race) : ""};
 }
 

@@ -39,7 +39,7 @@ std::vector<assess::RequestedFault> requested_faults(const TestJob& job) {
 }
 
 std::vector<std::string> replaced_servers(const Scenario& scenario) {
-  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  const auto loaded = deployment::deployment_of(scenario);
   if (!loaded) return {};
   std::vector<std::string> names;
   for (const deployment::NodeGroup& service : (*loaded)->services) {

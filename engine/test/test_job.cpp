@@ -14,11 +14,12 @@
 #include "cli/input/unknown_name.hpp"
 #include "core/cancellation.hpp"
 #include "core/order.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "engine/recorded/load_recording.hpp"
 #include "engine/saved/saved_findings.hpp"
 #include "engine/test/acceptance.hpp"
 #include "findings/fault_table.hpp"
+#include "formats/scenario/program_options.hpp"
 #include "harness/assess/experiments/warm_up.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/injection/named_faults.hpp"
@@ -44,12 +45,13 @@ void keep_setup_of_scenario(DrawOptions& options) {
   for (const Settings::Entry& entry : options.base.lock_settings.entries()) {
     options.given.push_back(entry.name);
   }
+  std::ranges::move(program_options_of(options.base), std::back_inserter(options.given));
 }
 
 /// A file's invariants may count on its duration and its replicas. The servers of a cluster use CPU
 /// time even while they are idle, so its runs are only as long as they need to be.
 void keep_setup_of_application(DrawOptions& options) {
-  if (deployment::source_of(options.base.lock_settings).text.empty()) return;
+  if (options.base.programs.definition.empty()) return;
   options.given.emplace_back("clients");
   if (server_groups_of(options.base).empty()) options.given.emplace_back("duration");
 }
@@ -105,7 +107,7 @@ Checked<bool> prepare_target(TestJob& job, const ProjectFile& project) {
                            !workers::names_program(named.lock, named.directory);
   if (job.options.base.lock == worker_lock) {
     if (job.bounds.events == 0) job.bounds.events = max_program_events;
-  } else if (job.options.base.lock == deployment::deployment_lock) {
+  } else if (job.options.base.lock == deployment_lock) {
     if (job.bounds.events == 0) job.bounds.events = max_deployment_events;
     keep_setup_of_application(job.options);
   } else if (is_scenario) {
@@ -136,7 +138,7 @@ void add_known_scenarios(TestJob& job) {
 
 void add_deployment_warnings(TestJob& job) {
   if (!runs_deployment(job.options.base)) return;
-  const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
+  const auto loaded = deployment::deployment_of(job.options.base);
   if (loaded) std::ranges::copy((*loaded)->warnings, std::back_inserter(job.warnings));
 }
 
@@ -226,15 +228,15 @@ TestJob test_job_of(Scenario base, std::string target) {
 TestJob with_warm_up(TestJob job, std::function<bool()> should_stop) {
   Scenario& base = job.options.base;
   if (!runs_deployment(base) || job.has_only_saved_runs || is_directed(base) ||
-      std::ranges::count(job.options.given, warm_up_setting) > 0 || !server_groups_of(base).empty())
+      std::ranges::count(job.options.given, "warm_up") > 0 || !server_groups_of(base).empty())
     return job;
-  const auto loaded = deployment::deployment_of(base.lock_settings);
+  const auto loaded = deployment::deployment_of(base);
   const auto sends_http = [](const deployment::Load& load) {
     return !load.steps.empty() || load.source;
   };
   if (!loaded || std::ranges::none_of((*loaded)->loads, sends_http)) return job;
   const CancellationScope scope(std::move(should_stop));
-  base.lock_settings.put(warm_up_setting, assess::gains_from_warm_up(base, job.bounds));
+  base.programs.warms_up = assess::gains_from_warm_up(base, job.bounds);
   return job;
 }
 

@@ -67,7 +67,7 @@ Checked<TestJob> test_job_of(const TestRequest& request);
 /// lease, and saves no findings.
 TestJob test_job_of(Scenario base, std::string target);
 
-/// Sets warm_up_setting if one run shows that the application gains from it, and the user has not
+/// Warms up the replicas if one run shows that the application gains from it, and the user has not
 /// decided that.
 TestJob with_warm_up(TestJob job, std::function<bool()> should_stop);
 

@@ -199,10 +199,6 @@ Duration session_of(const Outcome& outcome) {
   return record.claims.held_by_session ? record.grant_timeout : Duration::zero();
 }
 
-bool uses_real_programs(const Scenario& scenario) {
-  return scenario.lock == "program" || scenario.lock == "deployment";
-}
-
 Duration lease_of(const Outcome& outcome) {
   const Record& record = outcome.record;
   const Claims& claims = record.claims;

@@ -6,9 +6,6 @@
 
 namespace lockstep {
 
-/// Whether the clients are real programs. The scenario's lease is then only an assumption.
-bool uses_real_programs(const Scenario& scenario);
-
 /// Returns zero if the hold has no lease, or if its length is unknown.
 Duration lease_of(const Outcome& outcome, const Belief& hold);
 

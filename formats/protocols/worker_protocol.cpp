@@ -7,7 +7,7 @@
 #include <cmath>
 #include <utility>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 
 namespace lockstep::protocols {
 namespace {

@@ -34,8 +34,11 @@ struct ScenarioFile {
   Place place_of(const std::string& path) const;
 };
 
-/// Everything explicit, with units; the same scenario gives the same bytes.
+/// What differs from the defaults; the same scenario gives the same bytes.
 std::string write_scenario(const Scenario& scenario);
+
+/// docs/scenario.schema.json: the JSON Schema of the same structure, for editors.
+std::string scenario_schema();
 
 /// Fails at the first place that is not TOML, names an unknown key, or holds a value of the wrong
 /// type or range. What is left out stays as Scenario has it; only `lock` must be there.

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/reason.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
@@ -53,13 +53,12 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const Failure
 
 class FaultReduction {
  public:
-  FaultReduction(const Outcome& outcome, const Failure& failure,
-                 directed::Experiments& runs)
+  FaultReduction(const Outcome& outcome, const Failure& failure, directed::Experiments& runs)
       : outcome_(outcome),
         failure_(failure),
         runs_(runs),
         most_runs_(uses_real_programs(outcome.scenario) ? most_runs_of_programs
-                                                                 : most_runs_of_models) {
+                                                        : most_runs_of_models) {
     for (const FaultSpan& span : outcome.record.faults) {
       if (span.from <= failure.to) kept_.insert(span.fault);
       if (span.from <= failure.to && span.to >= failure.from) concurrent_.insert(span.fault);
@@ -185,8 +184,8 @@ std::string lease_flag_of(const Scenario& scenario) {
 }
 
 /// Tests the fixed setup, with the user's options if they are known.
-std::string command_for(const Outcome& outcome, const Diagnosis& diagnosis,
-                        const Scenario& fixed, const CommandWithLock& again) {
+std::string command_for(const Outcome& outcome, const Diagnosis& diagnosis, const Scenario& fixed,
+                        const CommandWithLock& again) {
   const std::string_view resource =
       fixed.resource == ResourcePolicy::fence_all ? "fence-all" : "same-store";
   const Scenario& original = outcome.scenario;
@@ -228,8 +227,7 @@ std::optional<KnownFix> same_store_for(const Outcome& outcome, const Diagnosis& 
   const Claims& claims = outcome.record.claims;
   if (!claims.held_by_connection || !claims.guarded_store) return std::nullopt;
   if (diagnosis.assumption != Assumption::survives_restart ||
-      diagnosis.severity != Severity::harm ||
-      original.resource == ResourcePolicy::same_store) {
+      diagnosis.severity != Severity::harm || original.resource == ResourcePolicy::same_store) {
     return std::nullopt;
   }
   KnownFix fix{original,
@@ -265,8 +263,7 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
   const std::optional<Failure> failure = failure_to_explain(outcome);
   const std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!failure || !diagnosis) return;
-  const bool needs_fencing =
-      diagnosis->fix.is_fencing && diagnosis->severity == Severity::harm;
+  const bool needs_fencing = diagnosis->fix.is_fencing && diagnosis->severity == Severity::harm;
   std::optional<KnownFix> fix = known;
   if (!fix) fix = same_store_for(outcome, *diagnosis, again);
   const bool must_reject = !fix;

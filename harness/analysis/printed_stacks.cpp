@@ -127,8 +127,7 @@ std::vector<std::string> files_below(const std::string& directory) {
 }
 
 std::vector<CallStack> jvm_threads_of(const Outcome& replay, const std::string& node) {
-  return threads_of_jvm(log_of_node(replay, node),
-                        files_below(replay.scenario.lock_settings.text("directory")));
+  return threads_of_jvm(log_of_node(replay, node), files_below(replay.scenario.programs.directory));
 }
 
 }  // namespace

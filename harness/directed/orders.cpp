@@ -6,7 +6,7 @@
 
 #include <utility>
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "findings/diagnosis/cause/units.hpp"
 
 namespace lockstep::directed {
@@ -50,8 +50,7 @@ std::map<std::string, std::string> loops_in(const Record& record) {
   if (!record.events) return {};
   const EventLog& log = *record.events;
   std::set<std::size_t> first_events;
-  for (const Unit& unit : units_of(record))
-    first_events.insert(unit.events.front()->index);
+  for (const Unit& unit : units_of(record)) first_events.insert(unit.events.front()->index);
   std::map<std::string, std::map<std::string, int>> counts;
   for (const PointVisit& visit : log.visits) {
     if (visit.event && first_events.contains(*visit.event))
@@ -79,8 +78,8 @@ const UnitLog& unit_log_of(const Outcome& outcome) {
 Scenario directed_setup(const Outcome& busy) {
   Scenario setup = busy.scenario;
   setup.faults.clear();
-  setup.lock_settings.put(traffic_setting, std::string(traffic::steady));
-  setup.lock_settings.put(preemption_setting, false);
+  setup.programs.traffic = TrafficPattern::steady;
+  setup.programs.preempts = false;
   setup.duration = unit_log_of(busy).requests.empty()
                        ? std::min<Duration>(setup.duration, 1min) + 10s
                        : time_for_order;

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
-#include "core/store_audit.hpp"
+#include "core/scenario.hpp"
 #include "harness/directed/orders.hpp"
 
 namespace lockstep::directed {
@@ -45,7 +45,7 @@ void UndoingRuns::audit() {
   const bool relies_on_undo = std::exchange(relies_on_undo_, false);
   if (!std::exchange(needs_audit_, false) || is_affected_) return;
   Scenario request = setup_;
-  request.lock_settings.put(audit_setting, true);
+  request.programs.audits_stores = true;
   const std::optional<Outcome> result = is_idle_ ? follow(request) : std::nullopt;
   const bool is_audited = result && unit_log_of(*result).data_error.empty();
   is_affected_ = is_audited ? !unit_log_of(*result).unwatched.empty() : relies_on_undo;

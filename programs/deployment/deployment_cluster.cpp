@@ -8,7 +8,7 @@
 #include "checker/usage/checked_objects.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
 #include "formats/protocols/output_line.hpp"
@@ -85,20 +85,18 @@ void DeploymentCluster::introduce_services() {
   parts_ = std::make_unique<Parts>(deployment(), nodes(), programs(), host().record,
                                    recorder().log(), stubs());
   for (const Place& place : host().clients) nodes().add(place.name, place.node, programs());
-  const Settings& settings = host().scenario.lock_settings;
-  if (settings.contains(plain_keys_setting)) {
-    const workers::EnteredMask* const mask = deployment().entered_mask.get();
-    for (const std::string& key : split_at(settings.text(plain_keys_setting), '\n'))
-      lock_watch().plain_keys.insert(mask != nullptr ? mask->unmasked(key) : key);
-  }
-  if (has_flag(settings, ensure_rivals_setting) && host().record.cluster.groups.empty()) {
+  const ProgramRun& steering = host().scenario.programs;
+  const workers::EnteredMask* const mask = deployment().entered_mask.get();
+  for (const std::string& key : steering.plain_keys)
+    lock_watch().plain_keys.insert(mask != nullptr ? mask->unmasked(key) : key);
+  if (steering.ensures_rivals && host().record.cluster.groups.empty()) {
     parts_->load.is_cut_off = [this](const sim::Node& node) {
       return std::ranges::any_of(host().record.faults, [&](const FaultSpan& fault) {
         return cuts_off(fault, host().scenario, node.name(), now());
       });
     };
   }
-  if (has_flag(settings, preemption_setting)) {
+  if (steering.preempts) {
     programs().preempts = [this](const Env& env) { return active_.contains(env.id()); };
   }
   watch_wire();
@@ -116,14 +114,13 @@ bool DeploymentCluster::on_point(Env& client, const std::string& point) {
          has_fault;
 }
 
-std::string DeploymentCluster::traffic_pattern() const {
-  const Settings& settings = host().scenario.lock_settings;
-  return settings.contains(traffic_setting) ? settings.text(traffic_setting)
-                                            : std::string(traffic::plain);
+bool DeploymentCluster::has_rounds() const {
+  const TrafficPattern traffic = host().scenario.programs.traffic;
+  return traffic == TrafficPattern::rounds || traffic == TrafficPattern::serial;
 }
 
 bool DeploymentCluster::is_in_test() const {
-  return has_flag(host().scenario.lock_settings, all_waiters_setting);
+  return host().scenario.programs.checks_all_waiters;
 }
 
 void DeploymentCluster::watch_wire() {
@@ -176,11 +173,10 @@ Task<void> DeploymentCluster::wait_for_turn(Env& env) {
 
 void DeploymentCluster::start_own_nodes() {
   if (is_directed(host().scenario)) add_conductor();
-  const Settings& settings = host().scenario.lock_settings;
-  const Result<void> configured = parts_->load.configure(settings);
+  const ProgramRun& steering = host().scenario.programs;
+  const Result<void> configured = parts_->load.configure(steering);
   if (!configured) return give_up(configured.error().text);
-  parts_->load.start(world(), start_date().value_or(0s), traffic_pattern(),
-                     has_flag(settings, ensure_rivals_setting));
+  parts_->load.start(world(), start_date().value_or(0s), steering.traffic, steering.ensures_rivals);
   if (std::ranges::count(host().scenario.faults, name_of(FaultKindId::membership), &Fault::kind) >
       0) {
     world().add(
@@ -199,7 +195,7 @@ void DeploymentCluster::start_own_nodes() {
     };
     world().add(fmt::format("{}-{}", name, i + 1), monitor, start_date().value_or(0s));
   }
-  if (!invariants.empty() && is_any_of(traffic_pattern(), {traffic::rounds, traffic::serial})) {
+  if (!invariants.empty() && has_rounds()) {
     world().add(
         name + "-0", [this](Env& env) { return check_from_start(env); }, start_date().value_or(0s));
   }
@@ -324,12 +320,9 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
     problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
   }
-  const Settings& settings = host().scenario.lock_settings;
-  const Words today = split_at(image_digests_of(parts_->deployment), '\n');
-  for (const std::string& line :
-       split_at(settings.contains("images") ? settings.text("images") : "", '\n')) {
-    if (line.empty() || std::ranges::count(today, line) > 0) continue;
-    const auto [group, digest] = split_once(line, '=');
+  std::map<std::string, std::string> today = image_digests_of(parts_->deployment);
+  for (const auto& [group, digest] : host().scenario.programs.images) {
+    if (today[group] == digest) continue;
     problems.warnings.push_back(
         fmt::format("{} runs another image than in the saved run, which had {}", group, digest));
   }

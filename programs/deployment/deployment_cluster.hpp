@@ -69,7 +69,7 @@ class DeploymentCluster final : public Launcher {
   void add_conductor();
   void record_experiment(Outcome& experiment);
   void start_own_nodes();
-  std::string traffic_pattern() const;
+  bool has_rounds() const;
   /// Whether the scenario is one of `lockstep test`.
   bool is_in_test() const;
   void note_exit(const Env& server, const programs::ExitStatus& ending, bool is_restarted);

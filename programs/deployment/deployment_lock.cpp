@@ -7,12 +7,11 @@
 #include <filesystem>
 
 #include "backends/additions.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/services/group_images.hpp"
 #include "programs/deployment/worker_lock.hpp"
-#include "programs/workers/start_date.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep::deployment {
@@ -21,13 +20,13 @@ namespace {
 constexpr Duration default_duration = 10s;
 
 std::vector<std::string> program_nodes(const Scenario& scenario) {
-  const auto loaded = deployment_of(scenario.lock_settings);
+  const auto loaded = deployment_of(scenario);
   return loaded ? node_names_of((*loaded)->programs, scenario.clients)
                 : std::vector<std::string>{"app-1"};
 }
 
-std::vector<ServerGroup> clusters_in(const Settings& settings) {
-  const auto loaded = deployment_of(settings);
+std::vector<ServerGroup> clusters_in(const Scenario& scenario) {
+  const auto loaded = deployment_of(scenario);
   return loaded ? (*loaded)->server_groups() : std::vector<ServerGroup>();
 }
 
@@ -40,52 +39,46 @@ std::string start_date_of(const Deployment& deployment) {
     if (::stat(service.access.certificate.c_str(), &status) == 0)
       newest = std::max(newest, status.st_mtime);
   }
-  if (newest == 0) return workers::default_start_date;
+  if (newest == 0) return default_start_date;
   return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(newest + 60));
+}
+
+void put_source(const DeploymentSource& source, ProgramRun& programs) {
+  programs.definition = source.text;
+  programs.directory = source.directory;
+  programs.services = source.services;
+  programs.environment = source.environment;
+  programs.command = source.command;
 }
 
 }  // namespace
 
-DeploymentSource source_of(const Settings& settings) {
-  const auto text = [&](std::string_view name) {
-    return settings.contains(name) ? settings.text(name) : "";
-  };
-  DeploymentSource source{text("definition"), text("directory"), text("services"), text("env"),
-                          text("command")};
-  source.recorded = text(recorded_setting);
-  if (settings.contains("service")) source.worker_service = settings.text("service");
-  if (!source.text.empty()) source.file_name = std::filesystem::path(text("name")).filename();
-  return source;
+DeploymentSource source_of(const Scenario& scenario) {
+  const ProgramRun& programs = scenario.programs;
+  return {.text = programs.definition,
+          .directory = programs.directory,
+          .services = programs.services,
+          .environment = programs.environment,
+          .command = programs.command,
+          .is_worker = scenario.lock == worker_lock,
+          .file_name = std::filesystem::path(programs.file).filename(),
+          .recorded = programs.recorded};
 }
 
-void hide_secrets(Settings& settings) {
-  const DeploymentSource source = without_secrets(source_of(settings));
-  const Variables texts{{"definition", source.text},
-                        {"services", source.services},
-                        {"env", source.environment},
-                        {"command", source.command},
-                        {"service", source.worker_service.value_or("")}};
-  for (const auto& [name, text] : texts) {
-    if (settings.contains(name)) settings.put(name, text);
-  }
-  if (settings.contains("name")) settings.put("name", without_secrets(settings.text("name")));
+void hide_secrets(Scenario& scenario) {
+  put_source(without_secrets(source_of(scenario)), scenario.programs);
+  scenario.programs.file = without_secrets(scenario.programs.file);
 }
 
-FileResult<std::shared_ptr<const Deployment>> deployment_of(const Settings& settings) {
-  return load_deployment(source_of(settings));
+FileResult<std::shared_ptr<const Deployment>> deployment_of(const Scenario& scenario) {
+  return load_deployment(source_of(scenario));
 }
 
 Scenario scenario_of(const DeploymentSource& source, const std::string& name) {
   Scenario scenario;
   scenario.lock = scenario.workload = deployment_lock;
-  scenario.lock_settings.put("name", name);
-  scenario.lock_settings.put("definition", source.text);
-  scenario.lock_settings.put("directory", source.directory);
-  scenario.lock_settings.put("services", source.services);
-  scenario.lock_settings.put("command", source.command);
-  scenario.lock_settings.put("read_tls", true);
-  scenario.lock_settings.put("bytecode", true);
-  scenario.lock_settings.put("quick_jit", true);
+  put_source(source, scenario.programs);
+  if (name != source.command) scenario.programs.file = name;
   return scenario;
 }
 
@@ -95,9 +88,9 @@ Scenario scenario_of(const Deployment& deployment, const DeploymentSource& sourc
   const NodeGroup* const clients = deployment.clients();
   scenario.clients = (clients != nullptr ? *clients : deployment.programs.front()).replicas;
   scenario.duration = deployment.duration.value_or(default_duration);
-  scenario.lock_settings.put("start_date", start_date_of(deployment));
-  scenario.lock_settings.put("images", image_digests_of(deployment));
-  scenario.lock_settings.put("read_tls", deployment.reads_tls);
+  scenario.programs.start_date = start_date_of(deployment);
+  scenario.programs.images = image_digests_of(deployment);
+  scenario.programs.reads_tls = deployment.reads_tls;
   return scenario;
 }
 
@@ -108,37 +101,6 @@ void add_deployment_lock() {
   lock.name = deployment_lock;
   lock.summary = "an application with its services, as lockstep.toml describes it";
   lock.source = "docs/applications.md";
-  std::erase_if(lock.parameters, [](const Parameter& one) {
-    return one.name == "command" || one.name == "service";
-  });
-  lock.parameters.insert(
-      lock.parameters.end(),
-      {{"name", std::string(default_deployment_file), "the deployment's name in reports"},
-       {"definition", std::string(), "the text of its lockstep.toml"},
-       {"command", std::string(), "the command of a program that this text does not describe"},
-       {"directory", std::string(), "the directory that its paths are relative to"},
-       {"services", std::string(), "the values of --service, one per line"},
-       {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"},
-       {"images", std::string(), "the digest that the image of each group had, one per line"},
-       // A saved run without this setting left TLS encrypted, and must keep its digest.
-       {"read_tls", false, "read the TLS connections to services whose key is known"},
-       // The same holds for the next two, which change how programs start.
-       {"bytecode", false, "compile the Python modules that have no bytecode only once"},
-       {"quick_jit", false, "start `java` without the optimizing compiler"},
-       {traffic_setting, std::string(traffic::plain),
-        "how the load is sent: plain, steady, bursts, ending, rounds or serial"},
-       {active_loads_setting, std::string(all_loads),
-        "the loads that send more than one request: all, or their numbers, as in 1,3"},
-       {only_loads_setting, std::string(all_loads),
-        "the loads that send any request: all, or their numbers, as in 1,3"},
-       {"group_loads", false, "has no effect, because a test chooses the loads of each run"},
-       {warm_up_setting, false, "send each replica an OPTIONS request before the load begins"},
-       {ensure_rivals_setting, false,
-        "give a command several senders, and send no request to a partitioned replica"},
-       {preemption_setting, false, "stall some threads after a read, so that others overtake them"},
-       {order_setting, std::string(), "the requests and jobs of a directed run, one per line"},
-       {recorded_setting, std::string(), "the requests of its HAR files and tests, one per line"},
-       {plain_keys_setting, std::string(), "the Redis keys that are no locks, one per line"}});
   lock.steps = {"committing", stop_step};
   lock.client_names = program_nodes;
   lock.server_groups = clusters_in;

@@ -6,7 +6,7 @@
 
 #include "checker/usage/holders.hpp"
 #include "core/cut.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -82,9 +82,8 @@ bool DeploymentCluster::await_recovery(WorldTime healed, Duration liveness_bound
 
 /// A large application has many invariants, most of which a run with a few loads leaves alone.
 Task<void> DeploymentCluster::check_at_end(Env& env, bool allows_no_items) {
-  const Settings& settings = host().scenario.lock_settings;
   std::optional<ProbeRunner::KeptConnections> connections;
-  if (settings.contains(only_loads_setting) && settings.text(only_loads_setting) != all_loads) {
+  if (!host().scenario.programs.only_loads.empty()) {
     connections.emplace(parts_->checker.probes(), env);
     parts_->checker.accept_no_items();
     parts_->checker.probes().accept_missing_keys();
@@ -122,7 +121,7 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   LoadGenerator& load = parts_->load;
   // Later requests could repair what a fault or a round at the end has left behind.
   const bool ends_load =
-      is_any_of(traffic_pattern(), {traffic::ending, traffic::rounds, traffic::serial}) &&
+      (has_rounds() || host().scenario.programs.traffic == TrafficPattern::ending) &&
       !load.requests().empty();
   if (ends_load) load.stop();
   if (!await_recovery(healed, liveness_bound, ends_load)) return true;

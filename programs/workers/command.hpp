@@ -9,10 +9,6 @@
 
 namespace lockstep::workers {
 
-/// Splits a command such as "./worker.py --lease '10 s'" at spaces outside quotes. An unclosed
-/// quote extends to the end.
-std::vector<std::string> split_command(std::string_view command);
-
 /// The names of the environment variables that programs inherit. To keep runs reproducible, these
 /// are only the search paths for programs and libraries. Their values still matter: with other
 /// values, a run of Java or Node.js has another digest.

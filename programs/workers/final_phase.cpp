@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::workers {
@@ -36,19 +36,16 @@ Task<bool> WorkerCluster::wait_until_needed(Env& env) {
 }
 
 bool WorkerCluster::awaits_hold() const {
-  const Settings& settings = host_->scenario.lock_settings;
-  return must_be_held_again(settings) && !host_->record.faults.empty() &&
-         !was_held_after_faults(host_->record, has_turns(settings, turns::kept));
+  const ProgramRun& programs = host_->scenario.programs;
+  return programs.must_be_held_again() && !host_->record.faults.empty() &&
+         !was_held_after_faults(host_->record, programs.turns == LockTurns::kept);
 }
 
 bool WorkerCluster::run_after_faults(Duration) {
-  const Settings& settings = host_->scenario.lock_settings;
-  if (world_ == nullptr || !has_learned_attempts(settings)) return false;
+  const LockAttempts& saved = host_->scenario.programs.attempts;
+  if (world_ == nullptr || saved.empty()) return false;
   // An edit of the program may have changed its requests since the scenario was saved.
-  LockUses uses = lock_uses_in(settings.text(attempts_setting));
-  for (auto& [lock, use] : learn_lock_uses(host_->record, events_.log()))
-    uses[lock].attempts.merge(use.attempts);
-  waits_.emplace(events_.log(), std::move(uses));
+  waits_.emplace(events_.log(), joined(saved, learn_lock_uses(host_->record, events_.log())));
   follow_waiters();
   return false;
 }

@@ -8,7 +8,7 @@
 
 #include "core/cut.hpp"
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
@@ -242,7 +242,7 @@ void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) 
 
 bool WorkerCluster::has_crashed_in_test() const {
   return has_uncaught_exception_ && host_->record.faults.empty() &&
-         has_flag(host_->scenario.lock_settings, all_waiters_setting);
+         host_->scenario.programs.checks_all_waiters;
 }
 
 /// Whether the process asked for a lock that was taken, and held none itself.
@@ -287,7 +287,7 @@ void WorkerCluster::count_permits(Duration liveness_bound) {
 void WorkerCluster::find_starved_client(Duration liveness_bound) {
   const Scenario& scenario = host_->scenario;
   const Settings& settings = scenario.lock_settings;
-  const bool checks_all = has_flag(settings, all_waiters_setting);
+  const bool checks_all = scenario.programs.checks_all_waiters;
   const WorldTime healed = host_->record.healed_at;
   // If nobody has got a lock since the faults, the run has already waited for the whole bound.
   if (world_ == nullptr || now() - healed >= liveness_bound || has_crashed_in_test()) return;

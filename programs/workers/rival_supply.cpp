@@ -5,7 +5,7 @@
 
 #include "checker/usage/holders.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -24,14 +24,12 @@ bool stops_a_node(const std::string& kind) {
 }  // namespace
 
 RivalSupply::RivalSupply(const Scenario& scenario, const Record& record)
-    : scenario_(scenario),
-      record_(record),
-      interval_(duration_or_zero(scenario.lock_settings, rival_interval_setting)) {}
+    : scenario_(scenario), record_(record), interval_(scenario.programs.rival_interval) {}
 
 bool RivalSupply::is_open() const {
   if (interval_ == 0s) return false;
   return record_.healed_at == WorldTime{} ||
-         (!record_.faults.empty() && must_be_held_again(scenario_.lock_settings));
+         (!record_.faults.empty() && scenario_.programs.must_be_held_again());
 }
 
 bool RivalSupply::has_new_occasion(WorldTime now) const {

@@ -1,5 +1,5 @@
 #pragma once
-// The setting `start_date`: what the wall clocks of real programs show when a run starts.
+// What the wall clocks of real programs show when a run starts.
 
 #include <string>
 
@@ -7,8 +7,6 @@
 #include "core/time.hpp"
 
 namespace lockstep::workers {
-
-constexpr const char* default_start_date = "2023-11-14T22:13:20Z";
 
 /// Reads a date such as "2030-01-31", "2030-01-31 12:00" or "2030-01-31T12:00:00+01:00", in UTC
 /// unless it has an offset. Returns the time since 1970.

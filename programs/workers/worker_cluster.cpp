@@ -10,7 +10,7 @@
 #include "core/cancellation.hpp"
 #include "core/cut.hpp"
 #include "core/order.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/sorting.hpp"
 #include "env/signal.hpp"
 #include "formats/protocols/output_line.hpp"
@@ -111,7 +111,7 @@ void WorkerCluster::arrive(Host host) {
   programs_.attempt = host_->attempt;
   rivals_.emplace(host_->scenario, host_->record);
   if (host_->fresh_start) programs_.start_mode = programs::StartMode::fresh;
-  const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
+  const Result<Duration> date = parse_start_date(host_->scenario.programs.start_date);
   if (!date) return programs_.give_up(date.error().text);
   start_date_ = *date;
   record_events();

@@ -26,42 +26,25 @@ void write_time(JsonWriter& json, std::string_view name, WorldTime at) {
   }
 }
 
-/// The value of one field of a scenario, in the form that docs/scenario.schema.json asks for.
+/// Writes every key of a scenario's table, also those that have their default.
 template <class Owner>
-struct Written {
-  JsonWriter& json;
-  const Owner& owner;
-
-  void operator()(std::string Owner::* member) const { json.value(owner.*member); }
-  void operator()(std::vector<std::string> Owner::* member) const {
-    json.array();
-    for (const std::string& one : owner.*member) json.value(one);
-    json.end();
-  }
-  void operator()(std::int64_t Owner::* member) const { json.value(owner.*member); }
-  void operator()(std::uint32_t Owner::* member) const { json.value(owner.*member); }
-  void operator()(std::uint64_t Owner::* member) const {
-    const std::uint64_t number = owner.*member;
-    if (number > INT64_MAX) {
-      json.value(std::to_string(number));
+void write_fields(JsonWriter& json, const Owner& owner,
+                  std::span<const std::string_view> omitted = {}) {
+  scenario_file::for_each_key<Owner>([&]<class Value>(const scenario_file::Key<Owner, Value>& key) {
+    const Value& value = owner.*key.member;
+    if (std::ranges::count(omitted, key.name) > 0) return;
+    if constexpr (std::is_same_v<Value, Duration>) {
+      json.field(key.name, to_text(SettingValue(value)));
+    } else if constexpr (std::is_same_v<Value, WorldTime>) {
+      json.field(key.name, to_text(SettingValue(value.time_since_epoch())));
+    } else if constexpr (std::is_enum_v<Value>) {
+      json.field(key.name, name_of(value));
+    } else if constexpr (std::is_same_v<Value, std::uint64_t>) {
+      value > INT64_MAX ? json.field(key.name, std::to_string(value)) : json.field(key.name, value);
     } else {
-      json.value(number);
+      json.field(key.name, value);
     }
-  }
-  void operator()(Duration Owner::* member) const { length(owner.*member); }
-  void operator()(WorldTime Owner::* member) const { length((owner.*member).time_since_epoch()); }
-  void operator()(ResourcePolicy Owner::* member) const { json.value(name_of(owner.*member)); }
-
-  void length(Duration length) const { json.value(to_text(SettingValue(length))); }
-};
-
-template <class Owner>
-void write_fields(JsonWriter& json, const std::vector<ScenarioField<Owner>>& fields,
-                  const Owner& owner) {
-  for (const ScenarioField<Owner>& field : fields) {
-    json.key(field.name);
-    std::visit(Written<Owner>{json, owner}, field.member);
-  }
+  });
 }
 
 void write_settings(JsonWriter& json, std::string_view name, const Settings& settings) {
@@ -80,18 +63,24 @@ void write_settings(JsonWriter& json, std::string_view name, const Settings& set
 
 void write_scenario(JsonWriter& json, const Scenario& scenario) {
   json.key("scenario").object();
-  json.field("schema_version", scenario_schema_version);
-  write_fields(json, scenario_fields(), scenario);
+  json.field("schema_version", scenario_file::version);
+  write_fields(json, scenario);
   write_settings(json, "lock_settings", scenario.lock_settings);
   write_settings(json, "workload_settings", scenario.workload_settings);
   json.key("network").object();
-  write_fields(json, network_fields(), scenario.network);
+  write_fields(json, scenario.network);
   json.end();
+  if (const ProgramRun& programs = scenario.programs; uses_real_programs(scenario)) {
+    json.key("programs").object().field("file", programs.file).field("command", programs.command);
+    json.field("directory", programs.directory).field("services", programs.services).end();
+  }
   json.key("faults").array();
   for (const Fault& fault : scenario.faults) {
     json.object();
-    write_fields(json, fault_fields(), fault);
-    write_fields(json, fault.when.step.empty() ? time_fields() : step_fields(), fault.when);
+    write_fields(json, fault);
+    constexpr std::string_view keys[] = {"at", "step", "client", "occurrence", "after"};
+    const std::span all(keys);
+    write_fields(json, fault.when, fault.when.step.empty() ? all.subspan(1) : all.subspan(0, 1));
     json.end();
   }
   json.end().end();

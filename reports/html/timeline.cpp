@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "findings/diagnosis/failure.hpp"
 #include "findings/diagnosis/warnings.hpp"
 #include "formats/text/base64.hpp"
@@ -30,14 +30,12 @@ constexpr std::size_t largest_plain_data = std::size_t{256} << 10;
 
 /// A page is read away from its command line, where "lockstep.toml" or "worker.py" says too little.
 std::string page_subject(const Scenario& scenario) {
-  const Settings& settings = scenario.lock_settings;
   std::string name = subject_of(scenario);
   if (!runs_deployment(scenario)) return name;
-  const std::string directory = settings.text("directory");
+  const std::string& directory = scenario.programs.directory;
   const std::string project = directory.substr(directory.rfind('/') + 1);
   if (!project.empty() && ("/" + name).ends_with("/lockstep.toml")) name = project;
-  std::string services = settings.text("services");
-  std::ranges::replace(services, '\n', '+');
+  const std::string services = fmt::to_string(fmt::join(scenario.programs.services, "+"));
   return services.empty() ? name : name + " with " + services;
 }
 

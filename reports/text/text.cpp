@@ -8,8 +8,8 @@
 #include "checker/damage.hpp"
 #include "core/events.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/program_settings.hpp"
 #include "core/resource_alias.hpp"
+#include "core/scenario.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/property_words.hpp"
 #include "findings/diagnosis/warnings.hpp"
@@ -276,9 +276,8 @@ class RunText {
 
   std::string settings() const {
     const Scenario& scenario = outcome_.scenario;
-    const std::string values = outcome_.record.application.is_deployment
-                                   ? subject_of(scenario)
-                                   : brief(scenario.lock_settings);
+    const std::string values =
+        uses_real_programs(scenario) ? subject_of(scenario) : brief(scenario.lock_settings);
     return application() + field("Lock", scenario.lock + (values.empty() ? "" : " ") + values) +
            field("Workload", fmt::format("{}, {}", scenario.workload, clients_text(scenario))) +
            field("Resource",
@@ -360,9 +359,8 @@ std::string tell_story(const Outcome& outcome) {
 }
 
 std::string subject_of(const Scenario& scenario) {
-  const Settings& settings = scenario.lock_settings;
-  if (runs_deployment(scenario) && settings.contains("name")) return settings.text("name");
-  return settings.contains("command") ? settings.text("command") : scenario.lock;
+  if (!uses_real_programs(scenario)) return scenario.lock;
+  return scenario.programs.file.empty() ? scenario.programs.command : scenario.programs.file;
 }
 
 Report text() {

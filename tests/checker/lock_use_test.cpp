@@ -62,7 +62,7 @@ class UsedLock : public testing::Test {
   }
 
   std::string lock_of(const Event& request) const {
-    const LockUses uses = lock_uses_in(text_of(learn_lock_uses(record, log)));
+    const LockUses uses = joined(attempts_to_keep(learn_lock_uses(record, log)), {});
     const std::string* const lock = lock_attempted_by(request, uses);
     return lock == nullptr ? "none" : *lock;
   }
@@ -223,11 +223,23 @@ TEST_F(UsedLock, AWatchCountsUntilTheClientSendsAnotherRequest) {
   EXPECT_FALSE(is_blocked(4s));
 }
 
-TEST(LockUses, ADamagedSettingKeepsWhatCanBeRead) {
-  const LockUses uses = lock_uses_in("nonsense\n1f,zz,,2a job\n peers\n");
-  EXPECT_THAT(uses.at("job").attempts, testing::ElementsAre(0x1fU, 0x2aU));
-  EXPECT_THAT(uses.at("peers").attempts, testing::IsEmpty());
-  EXPECT_EQ(uses.size(), 2U);
+TEST(LockUses, AnAttemptThatWasSavedAsAHashStillNamesItsLock) {
+  const LockUses uses = joined(
+      {{"job",
+        {{.hash = 0x36e548a0}, {.hash = 0xc345f0e4}, {.hash = 0xda77d190}, {.hash = 0xffc7a15b}}}},
+      {});
+  EXPECT_NE(lock_attempted_by({.shape = "SETNX job"}, uses), nullptr);
+  EXPECT_EQ(lock_attempted_by({.shape = "DEL job"}, uses), nullptr);
+}
+
+TEST(LockUses, AShapeThatWasKeptStaysWithItsLockWhenARunShowsAnotherOne) {
+  const LockUses uses =
+      joined({{"job", {{"SET ?"}}}}, {{"spare", {.attempts = {{"SET ?"}, {"SET ?", {"spare"}}}}}});
+  const auto lock_for = [&](const std::string& key) {
+    return *lock_attempted_by({.shape = "SET ?", .locks = {{.lock = key}}}, uses);
+  };
+  EXPECT_EQ(lock_for("job"), "job");
+  EXPECT_EQ(lock_for("spare"), "spare");
 }
 
 }  // namespace

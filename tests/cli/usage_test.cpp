@@ -26,12 +26,6 @@ TEST(Usage, WhatIsLackingIsNamed) {
   expect_cli_golden("usage/missing_argument", ran.err);
 }
 
-TEST(Usage, TheSettingOfAServiceIsRefusedInsteadOfReplacingTheOption) {
-  const Ran ran = lockstep_with({"run", "./worker.py", "--service", "redis", "--set=service=none"});
-  EXPECT_EQ(ran.code, ExitCode::usage);
-  expect_cli_golden("usage/second_service", first_line(ran.err));
-}
-
 TEST(Usage, NoArgumentsShowTheHelpAsAMessage) {
   const Ran ran = lockstep_with({});
   EXPECT_EQ(ran.code, ExitCode::usage);

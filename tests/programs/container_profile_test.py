@@ -48,15 +48,14 @@ time.sleep(100)
 ALL_FACTS = {"fixed addresses", "own network", "fresh IPC after a reboot", "own disk"}
 
 SCENARIO = f"""
-schema_version = 1
+schema_version = 2
 lock = "program"
-workload = "program"
 clients = 1
 duration = "3s"
 
-[lock_settings]
+[programs]
 command = "/usr/bin/python3 probe.py '{os.readlink('/proc/self/ns/net')}'"
-service = "none"
+services = ["none"]
 
 [[faults]]
 kind = "power-loss"
@@ -66,12 +65,11 @@ lasts = "100ms"
 """
 
 PAUSE = """
-schema_version = 1
+schema_version = 2
 lock = "program"
-workload = "program"
 clients = 2
 duration = "16s"
-lock_settings.command = "/usr/bin/python3 worker.py"
+programs.command = "/usr/bin/python3 worker.py"
 faults = [{ kind = "pause", targets = ["self"], step = "read", lasts = "13s" }]
 """
 

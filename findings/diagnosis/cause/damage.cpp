@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include <ranges>
-#include "core/program_settings.hpp"
 #include "core/row_stores.hpp"
+#include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
 #include "findings/diagnosis/cause/dependencies.hpp"
@@ -194,7 +194,7 @@ Reason serial_reason(const FailedRun& run) {
 }
 
 Reason untested_reason(const FailedRun& run) {
-  const bool is_test = has_flag(run.outcome.scenario.lock_settings, all_waiters_setting);
+  const bool is_test = run.outcome.scenario.programs.checks_all_waiters;
   Reason reason{
       .clause = is_test
                     ? "the cause is not known: no experiment has isolated it"

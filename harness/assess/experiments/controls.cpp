@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 
@@ -21,8 +21,8 @@ std::vector<Scenario> without_faults(Scenario scenario, std::uint64_t seeds) {
 
 Scenario one_at_a_time(const Outcome& failed) {
   Scenario control = without_faults(failed.scenario, 1).front();
-  control.lock_settings.put(traffic_setting, std::string(traffic::serial));
-  control.lock_settings.put(preemption_setting, false);
+  control.programs.traffic = TrafficPattern::serial;
+  control.programs.preempts = false;
   if (failed.record.application.requests.empty()) control.clients = 1;
   control.duration *= 2;
   return control;

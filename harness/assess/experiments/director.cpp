@@ -9,7 +9,7 @@
 #include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
 #include "harness/assess/status/lock_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"

@@ -9,7 +9,7 @@
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/order.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/without_ids.hpp"
 #include "harness/analysis/thresholds.hpp"
 #include "harness/assess/experiments/heartbeats.hpp"

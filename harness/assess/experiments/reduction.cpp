@@ -7,7 +7,7 @@
 #include "checker/violation.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/directed/load_shrinking.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/directed/orders.hpp"
 
 namespace lockstep::assess {
@@ -11,7 +11,7 @@ bool gains_from_warm_up(Scenario scenario, const Bounds& bounds) {
   constexpr std::size_t fewest_files = 50;
   scenario.faults.clear();
   scenario.duration = 10min;  // The end of the order ends the run.
-  scenario.lock_settings.put(warm_up_setting, true);
+  scenario.programs.warms_up = true;
   const Outcome probe = run(
       with_order(scenario, {}),
       {.judge = false, .event_limit = bounds.events, .fresh_start = true, .check_cpu_time = false});

@@ -1,5 +1,5 @@
 #pragma once
-// Decides whether the runs of a test use warm_up_setting.
+// Decides whether the runs of a test warm up their replicas.
 
 #include "harness/contained.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "core/program_settings.hpp"
 #include "core/redis_fault.hpp"
+#include "core/scenario.hpp"
 #include "core/shared_disk.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"

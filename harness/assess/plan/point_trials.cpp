@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/fault_kinds.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -187,7 +187,7 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
     if (!profile.has_invariants || rule.is_tried_last == nullptr || !rule.is_tried_last(point))
       continue;
     // A load that ends with the faults has no bursts, and may never reach this point.
-    if (seen.scenario.lock_settings.text(traffic_setting) == traffic::bursts) {
+    if (seen.scenario.programs.traffic == TrafficPattern::bursts) {
       ++attempts.skipped;
       continue;
     }
@@ -226,7 +226,7 @@ std::vector<Trial> packed(Attempts attempts, const Trial& empty) {
     Trial& trial = trials.emplace_back(empty);
     trial.attempts.push_back(std::move(attempt));
     trial.seeks_new_points = false;
-    aim::put_if_there(trial.scenario.lock_settings, traffic_setting, std::string(traffic::ending));
+    trial.scenario.programs.traffic = TrafficPattern::ending;
   }
   return trials;
 }

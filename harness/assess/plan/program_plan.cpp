@@ -10,8 +10,7 @@
 #include "backends/backend.hpp"
 #include "checker/usage/holders.hpp"
 #include "core/cut.hpp"
-#include "core/program_settings.hpp"
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/cluster_trials.hpp"
 #include "harness/assess/plan/fault_pairs.hpp"
@@ -87,11 +86,10 @@ class ProgramPlan final : public Plan {
     Scenario& base = options_.base;
     base.faults.clear();
     if (!is_given("duration")) base.duration = duration_for_plugin;
-    aim::put_if_there(base.lock_settings, all_waiters_setting, true);
-    if (!is_given(ensure_rivals_setting))
-      aim::put_if_there(base.lock_settings, ensure_rivals_setting, true);
-    if (!is_given(traffic_setting)) {
-      aim::put_if_there(base.lock_settings, traffic_setting, std::string(traffic::steady));
+    base.programs.checks_all_waiters = uses_real_programs(base);
+    if (runs_deployment(base)) {
+      if (!is_given("ensure_rivals")) base.programs.ensures_rivals = true;
+      if (!is_given("traffic")) base.programs.traffic = TrafficPattern::steady;
     }
     LockType& type = profile_.type;
     type.is_program = backend_.guests != nullptr;
@@ -117,8 +115,8 @@ class ProgramPlan final : public Plan {
       const bool has_more_clients = adds_clients();
       if (adds_rivals() || has_more_clients) return observations();
     }
-    if (stage_ == Stage::observation && !is_cluster_ && !is_given(active_loads_setting) &&
-        !is_given(only_loads_setting) && needs_rival_loads(*observed_, selection_)) {
+    if (stage_ == Stage::observation && !is_cluster_ && !is_given("active_loads") &&
+        !is_given("only_loads") && needs_rival_loads(*observed_, selection_)) {
       stage_ = Stage::serial_run;
       return {serial_probe(*observed_)};
     }
@@ -230,7 +228,7 @@ class ProgramPlan final : public Plan {
       names.emplace_back("several replicas");
     if (observed_ && declared_permits(observed_->record) > 0 && profile_.has_invariants)
       names.emplace_back("leaked permits (counting them would break the invariants)");
-    if (observed_ && has_turns(observed_->scenario.lock_settings, turns::once))
+    if (observed_ && observed_->scenario.programs.turns == LockTurns::once)
       names.emplace_back("a stuck lock, and a second run of the job (turns=once)");
     if (!rivals_.empty()) names.emplace_back("faults while loads with unrelated data are busy too");
     constexpr int most_named_keys = 3;
@@ -270,8 +268,8 @@ class ProgramPlan final : public Plan {
     Trial crowded = usual;
     crowded.conditions = {conditions::simultaneous_starts};
     ++crowded.scenario.seed;
-    Settings& settings = crowded.scenario.lock_settings;
-    aim::put_if_there(settings, traffic_setting, std::string(traffic::bursts));
+    if (runs_deployment(crowded.scenario))
+      crowded.scenario.programs.traffic = TrafficPattern::bursts;
     if (!is_given("clients")) crowded.scenario.clients = std::max(crowd, usual.scenario.clients);
     return {usual, crowded};
   }
@@ -293,8 +291,8 @@ class ProgramPlan final : public Plan {
     if (std::exchange(has_decided_on_rivals_, true) || !may_supply_rivals(*observed_)) return false;
     lacks_turns_ = lacks_turns(*observed_);
     // The clients of a cluster may need long to recover, which only its own checks allow for.
-    supplies_rivals_ = (lacks_turns_ || !is_cluster_) &&
-                       options_.base.lock_settings.duration(rival_interval_setting) == 0s;
+    supplies_rivals_ =
+        (lacks_turns_ || !is_cluster_) && options_.base.programs.rival_interval == 0s;
     add_rivals(options_.base);
     if (!lacks_turns_) return false;
     profile_ = {.type = given_type_};
@@ -304,8 +302,7 @@ class ProgramPlan final : public Plan {
   }
 
   void add_rivals(Scenario& scenario) const {
-    if (supplies_rivals_)
-      scenario.lock_settings.put(rival_interval_setting, rival_interval_for(profile_.type));
+    if (supplies_rivals_) scenario.programs.rival_interval = rival_interval_for(profile_.type);
   }
 
   std::vector<Trial> guided_round() {
@@ -371,14 +368,14 @@ class ProgramPlan final : public Plan {
 
   /// A fault can make a marker look like a lock whose holder never got to its release.
   void name_plain_keys(Scenario& scenario) const {
-    if (is_given(plain_keys_setting)) return;
-    std::string keys;
+    if (is_given("plain_keys") || !runs_deployment(scenario)) return;
+    std::vector<std::string>& keys = scenario.programs.plain_keys;
+    keys.clear();
     for (const auto& [key, is_lock] : is_lock_) {
       const bool is_printable =
           std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; });
-      if (!is_lock && is_printable) keys += (keys.empty() ? "" : "\n") + key;
+      if (!is_lock && is_printable) keys.push_back(key);
     }
-    aim::put_if_there(scenario.lock_settings, plain_keys_setting, keys);
   }
 
   /// Further runs without faults. Each shard needs the rounds, which show whether views change.
@@ -391,14 +388,14 @@ class ProgramPlan final : public Plan {
                         .conditions = {conditions::checked_rounds},
                         .is_probe = !seen.has_changed_checked_data,
                         .is_optional = true});
-      trials.back().scenario.lock_settings.put(traffic_setting, std::string(traffic::rounds));
+      trials.back().scenario.programs.traffic = TrafficPattern::rounds;
     }
     // The stalls of one hold must not add up to a lease.
     if (has_pooled_sessions_ && profile_.type.tolerated_delay >= 500ms) {
       trials.push_back({.scenario = observed_->scenario,
                         .conditions = {conditions::thread_switches},
                         .is_optional = true});
-      trials.back().scenario.lock_settings.put(preemption_setting, true);
+      trials.back().scenario.programs.preempts = true;
     }
     return trials;
   }
@@ -410,7 +407,7 @@ class ProgramPlan final : public Plan {
     add_learned_turns(probe.scenario, *observed_);
     if (!supplies_rivals_ || !lacks_turns_) return probe;
     // With so many starts, a failure would be slow to shrink. The crash trials find it too.
-    probe.scenario.lock_settings.put(rival_interval_setting, rival_interval_of_lease_probe);
+    probe.scenario.programs.rival_interval = rival_interval_of_lease_probe;
     probe.is_silent = true;
     return probe;
   }

@@ -7,7 +7,7 @@
 
 #include "checker/violation.hpp"
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/point_rules.hpp"
 #include "harness/directed/races/footprint.hpp"
@@ -144,7 +144,7 @@ std::vector<RivalLoads> rival_loads_of(const Outcome& serial) {
     fitting->insert(loads.begin(), loads.end());
     sets.resize(members.size());
     RivalLoads& set = sets[static_cast<std::size_t>(fitting - members.begin())];
-    set.loads = fmt::to_string(fmt::join(*fitting, ","));
+    set.loads.assign(fitting->begin(), fitting->end());
     set.points.insert(uses[load - 1].points.begin(), uses[load - 1].points.end());
   }
   return sets;
@@ -152,7 +152,7 @@ std::vector<RivalLoads> rival_loads_of(const Outcome& serial) {
 
 Trial probe_of(const RivalLoads& set, const Outcome& observed) {
   Trial probe = silent_probe(observed.scenario);
-  probe.scenario.lock_settings.put(only_loads_setting, set.loads);
+  probe.scenario.programs.only_loads = set.loads;
   return probe;
 }
 
@@ -167,7 +167,7 @@ void observe_rival_loads(const Outcome& probe, const Outcome& observed,
       !std::ranges::equal(probe.record.events->loads, observed.record.events->loads,
                           works_as_before))
     return;
-  const std::string loads = probe.scenario.lock_settings.text(only_loads_setting);
+  const LoadNumbers& loads = probe.scenario.programs.only_loads;
   std::ranges::find(sets, loads, &RivalLoads::loads)->seen = {probe.scenario,
                                                               points_of(probe.record)};
 }

@@ -13,7 +13,7 @@
 namespace lockstep::assess {
 
 struct RivalLoads {
-  std::string loads;             // a value of only_loads_setting
+  LoadNumbers loads;
   std::set<std::string> points;  // of the loads that it tests, in the serial run
   Observation seen{};            // without points if its own run was unusable
 };

@@ -3,9 +3,8 @@
 #include <algorithm>
 
 #include "checker/usage/lock_use.hpp"
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
-#include "harness/injection/aim.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -29,15 +28,15 @@ Duration longest_idle_time(const Record& record) {
   return longest;
 }
 
-std::string_view turns_in(const Record& record) {
+LockTurns turns_in(const Record& record) {
   const auto& holds = record.beliefs;
   const auto follows_release = [&](const Belief& hold) {
     return std::ranges::any_of(
         holds, [&](const Belief& earlier) { return &earlier < &hold && earlier.to <= hold.from; });
   };
-  if (std::ranges::any_of(holds, follows_release)) return turns::repeated;
-  return std::ranges::count(holds, BeliefEnd::run_ended, &Belief::end) > 0 ? turns::kept
-                                                                           : turns::unknown;
+  if (std::ranges::any_of(holds, follows_release)) return LockTurns::repeated;
+  return std::ranges::count(holds, BeliefEnd::run_ended, &Belief::end) > 0 ? LockTurns::kept
+                                                                           : LockTurns::unknown;
 }
 
 }  // namespace
@@ -45,8 +44,7 @@ std::string_view turns_in(const Record& record) {
 bool may_supply_rivals(const Outcome& observed) {
   const Record& record = observed.record;
   return record.events && reports_holds(record) && record.application.invariants.empty() &&
-         record.events->loads.empty() &&
-         observed.scenario.lock_settings.contains(rival_interval_setting);
+         record.events->loads.empty() && uses_real_programs(observed.scenario);
 }
 
 bool lacks_turns(const Outcome& observed) {
@@ -67,17 +65,14 @@ void add_learned_turns(Scenario& scenario, const Outcome& observed) {
   constexpr Duration shortest_period = 5s;
   const Record& record = observed.record;
   if (!record.events || !reports_holds(record)) return;
-  Settings& settings = scenario.lock_settings;
-  const bool is_supplied = duration_or_zero(settings, rival_interval_setting) > 0s;
-  if (is_supplied && has_turns(settings, turns::unknown))
-    settings.put(turns_setting, std::string(turns_in(record)));
-  if (const Duration idle = longest_idle_time(record); idle >= shortest_period) {
-    aim::put_if_there(settings, period_setting,
-                      Duration(std::chrono::ceil<std::chrono::seconds>(idle)));
-  }
+  ProgramRun& programs = scenario.programs;
+  const bool is_supplied = programs.rival_interval > 0s;
+  if (is_supplied && programs.turns == LockTurns::unknown) programs.turns = turns_in(record);
+  if (const Duration idle = longest_idle_time(record); idle >= shortest_period)
+    programs.period = std::chrono::ceil<std::chrono::seconds>(idle);
   // Nobody waits for a job that is done.
-  if (prints_wants(record) || (is_supplied && !must_be_held_again(settings))) return;
-  aim::put_if_there(settings, attempts_setting, text_of(learn_lock_uses(record, *record.events)));
+  if (prints_wants(record) || (is_supplied && !programs.must_be_held_again())) return;
+  programs.attempts = attempts_to_keep(learn_lock_uses(record, *record.events));
 }
 
 }  // namespace lockstep::assess

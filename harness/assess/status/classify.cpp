@@ -6,7 +6,7 @@
 #include "checker/usage/foreign_release.hpp"
 #include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/stalls.hpp"

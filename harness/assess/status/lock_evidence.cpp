@@ -10,7 +10,7 @@
 #include "checker/usage/waits.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/order.hpp"
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
@@ -280,7 +280,7 @@ std::set<std::string> keys_abandoned_in(const Outcome& outcome) {
   const Record& record = outcome.record;
   std::set<std::string> keys;
   if (record.ended_at - record.healed_at < longest_time_between_refusals ||
-      has_turns(outcome.scenario.lock_settings, turns::once))
+      outcome.scenario.programs.turns == LockTurns::once)
     return keys;
   for (const LockOperation* key : abandoned_keys(record, *record.events, record.ended_at))
     keys.insert(key->lock);

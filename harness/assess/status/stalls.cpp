@@ -7,7 +7,7 @@
 #include "checker/usage/waits.hpp"
 #include "checker/violation.hpp"
 #include "core/events.hpp"
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
@@ -28,7 +28,7 @@ bool has_unproven_stall(const Outcome& outcome) {
 }  // namespace
 
 bool may_be_finished_work(const Outcome& outcome, const Verdict& violation) {
-  return outcome.record.faults.empty() && has_learned_attempts(outcome.scenario.lock_settings) &&
+  return outcome.record.faults.empty() && !outcome.scenario.programs.attempts.empty() &&
          is_about_waiters(outcome, violation) && violation.breach.kind != BreachKind::wait_cycle;
 }
 
@@ -63,17 +63,16 @@ bool waits_for_lost_data(const Record& record, const FaultSpan& restart) {
 
 bool stalls_without_faults(const Outcome& failed, const Symptom& symptom,
                            const std::function<Outcome(const Scenario&)>& run) {
-  const Settings& settings = failed.scenario.lock_settings;
+  const ProgramRun& programs = failed.scenario.programs;
   const Verdict* const violation = violation_of(failed, symptom.property);
   if (violation == nullptr || !is_about_waiters(failed, *violation) ||
       violation->breach.kind == BreachKind::wait_cycle || failed.record.faults.empty() ||
-      (!has_learned_attempts(settings) && !must_be_held_again(settings)))
+      (programs.attempts.empty() && !programs.must_be_held_again()))
     return false;
   // The control must also show a hold in the time after the faults.
   Scenario control = without_faults(failed.scenario, 1).front();
   const WorldTime healed = failed.record.cluster.ready_at + control.duration;
-  control.duration += 5s + 2 * duration_or_zero(settings, period_setting) +
-                      duration_or_zero(settings, rival_interval_setting);
+  control.duration += 5s + 2 * programs.period + programs.rival_interval;
   const Outcome outcome = run(control);
   if (has_unproven_stall(outcome)) return true;
   return violation_of(outcome, symptom.property) == nullptr &&
@@ -82,15 +81,15 @@ bool stalls_without_faults(const Outcome& failed, const Symptom& symptom,
 }
 
 std::string stall_in(const Outcome& outcome) {
-  const Settings& settings = outcome.scenario.lock_settings;
+  const ProgramRun& programs = outcome.scenario.programs;
   const Record& record = outcome.record;
   if (has_unproven_stall(outcome)) return stall_without_faults;
-  if (record.faults.empty() || duration_or_zero(settings, rival_interval_setting) == 0s ||
-      has_turns(settings, turns::once) || !outcome.gave_up.empty() || awaits_expiry(record))
+  if (record.faults.empty() || programs.rival_interval == 0s || programs.turns == LockTurns::once ||
+      !outcome.gave_up.empty() || awaits_expiry(record))
     return "";
-  if (!must_be_held_again(settings))
+  if (!programs.must_be_held_again())
     return "nobody gets the lock a second time, even without faults";
-  if (was_held_after_faults(record, has_turns(settings, turns::kept))) return "";
+  if (was_held_after_faults(record, programs.turns == LockTurns::kept)) return "";
   return "nobody got the lock after " + record.faults.back().text;
 }
 

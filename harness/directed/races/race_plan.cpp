@@ -172,7 +172,7 @@ class RacePlanner {
     }
     order = with_rivals_elsewhere(*order);
     const Scenario scenario = flows_.scenario_of(*order);
-    if (!planned_.insert(order_text(*order)).second) return nullptr;
+    if (!planned_.insert(*with_order({}, *order).programs.order).second) return nullptr;
     for (const OrderedUnit& unit : std::span(order->units).subspan(order->compared_from))
       raced_loads_.insert(unit.load);
     Race& race = add(scenario, stops);
@@ -491,8 +491,8 @@ class RacePlanner {
   std::vector<const Variants*> rare_;
   std::vector<RaceGroup> groups_;
   std::map<std::string, std::size_t> numbers_;  // of the groups, by name
-  std::set<std::string> planned_;               // the orders
-  std::map<std::string, PairRank> ranks_;       // of the groups with two different units
+  std::set<Order> planned_;
+  std::map<std::string, PairRank> ranks_;  // of the groups with two different units
   std::set<std::size_t> raced_loads_;
   std::set<std::string> on_one_path_;
   std::string last_name_;

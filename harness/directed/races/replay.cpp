@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/directed/races/recording.hpp"
 
 namespace lockstep::directed {
@@ -143,8 +143,8 @@ Replay::Replay(const Outcome& busy, Experiments& fresh)
       setup_(directed_setup(busy)),
       loops_(job_loops_of(busy, fresh)) {}
 
-void Replay::use(const std::string& recorded, std::map<std::size_t, std::string> groups) {
-  setup_.lock_settings.put(recorded_setting, recorded);
+void Replay::use(RecordedRequests recorded, std::map<std::size_t, std::string> groups) {
+  setup_.programs.recorded = SharedLoads({std::move(recorded)});
   groups_ = std::move(groups);
   batch_.reset();
   batch_ = fresh_.start_batch();

@@ -13,8 +13,6 @@
 
 namespace lockstep::directed {
 
-using LoadNumbers = std::vector<std::size_t>;
-
 /// What suggests that a request needs earlier ones. A load without an entry has none.
 struct NeedHints {
   std::map<std::size_t, LoadNumbers> certain{};
@@ -38,8 +36,8 @@ class Replay {
   /// `busy` is a run without faults, which shows the workers.
   Replay(const Outcome& busy, Experiments& fresh);
 
-  /// `recorded` is a value of recorded_setting, and `groups` has the receiver of each load.
-  void use(const std::string& recorded, std::map<std::size_t, std::string> groups);
+  /// `groups` has the receiver of each load.
+  void use(RecordedRequests recorded, std::map<std::size_t, std::string> groups);
 
   /// One result for each load; none if `obstacle` says why.
   std::vector<ReplayedRequest> send_all(const LoadNumbers& loads);

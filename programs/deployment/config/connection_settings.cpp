@@ -4,9 +4,9 @@
 #include <map>
 
 #include "formats/protocols/values.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -128,8 +128,7 @@ std::optional<ConnectionSettings> parse_keywords(std::string_view text) {
     text.remove_prefix(colon + 1);
   }
   int count = 0;
-  for (const std::string& pair :
-       has_part(text, ";") ? split_at(text, ';') : workers::split_command(text)) {
+  for (const std::string& pair : has_part(text, ";") ? split_at(text, ';') : split_command(text)) {
     const auto [key, value] = split_once(pair, '=');
     if (in_upper_case(key) != "NAME" && set_field(settings, key, value)) ++count;
     if (key == "dbname") ++count;  // It needs no other keyword.

@@ -5,13 +5,14 @@
 
 #include <array>
 #include <cassert>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <mutex>
 
 #include "core/digest.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "formats/text/suggest.hpp"
 #include "programs/deployment/config/read_groups.hpp"
 #include "programs/deployment/config/read_traffic.hpp"
@@ -218,8 +219,10 @@ Deployment read_deployment(const toml::table& table, const DeploymentSource& sou
 
 FileResult<Deployment> read_source(const DeploymentSource& source) {
   try {
-    if (source.worker_service)
-      return worker_deployment(source.command, *source.worker_service, source.directory);
+    if (source.is_worker) {
+      return worker_deployment(source.command, service_of_worker(source.services),
+                               source.directory);
+    }
     const FileResult<toml::table> table = parse_table(source.text);
     if (!table) return misread(table.error());
     return read_deployment(*table, source);
@@ -311,21 +314,21 @@ bool is_deployment_file(std::string_view text) {
 FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& saved) {
   const DeploymentSource source = with_secrets(saved);
   struct Version {
+    DeploymentSource source;
     std::shared_ptr<const Deployment> deployment;
     std::uint64_t files = 0;
   };
   static std::mutex mutex;
   // Older versions stay, because prepared data is found by the address of its deployment.
-  static std::map<DeploymentSource, std::vector<Version>> loaded;
+  static std::deque<Version> loaded;
   const std::lock_guard lock(mutex);
-  if (const auto known = loaded.find(source); known != loaded.end()) {
-    const Version& latest = known->second.back();
-    if (latest.files == version_of_files(*latest.deployment)) return latest.deployment;
-  }
+  const auto latest = std::ranges::find(loaded, source, &Version::source);
+  if (latest != loaded.end() && latest->files == version_of_files(*latest->deployment))
+    return latest->deployment;
   FileResult<Deployment> read = read_source(source);
   if (!read) return misread(read.error());
   auto deployment = std::make_shared<const Deployment>(std::move(*read));
-  loaded[source].push_back({deployment, version_of_files(*deployment)});
+  loaded.push_front({source, deployment, version_of_files(*deployment)});
   return deployment;
 }
 

@@ -170,7 +170,7 @@ struct Load {
   std::int64_t requests = 0;  // 0: until the run ends
   Duration interval = 100ms;  // the mean time between two requests of one sender
   Duration timeout = 30s;
-  std::int64_t concurrency_in_test = 1;  // see ensure_rivals_setting
+  std::int64_t concurrency_in_test = 1;  // see ProgramRun::ensures_rivals
   Variables variables{};                 // those of {env.NAME}
   /// Its senders send the recorded loads. Until the tests are recorded, they are its `command`.
   std::optional<RecordingSource> source{};
@@ -246,15 +246,14 @@ struct Deployment {
 struct DeploymentSource {
   std::string text;
   std::string directory;
-  std::string services{};     // those of --service, one on each line
-  std::string environment{};  // "NAME=value OTHER=value", which overrides the file
-  std::string command{};      // a program that the text does not describe; its group is "client"
-  /// Only a worker has this: "redis", "redis:5", "none", the name of a server, or its command.
-  std::optional<std::string> worker_service{};
+  Words services{};                                  // those of --service
+  std::map<std::string, std::string> environment{};  // which overrides the file
+  std::string command{};    // a program that the text does not describe; its group is "client"
+  bool is_worker = false;   // It has only a command, and at most one service.
   std::string file_name{};  // in `directory`; it has the secrets that `text` hides
-  std::string recorded{};   // the value of recorded_setting
+  SharedLoads recorded{};
 
-  auto operator<=>(const DeploymentSource&) const = default;
+  bool operator==(const DeploymentSource&) const = default;
 };
 
 /// Whether a TOML text is meant as a deployment rather than as a scenario.

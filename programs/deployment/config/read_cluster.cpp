@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -109,7 +109,7 @@ std::optional<ClusterChoice> parse_cluster_choice(std::string_view text) {
   const ClusterKind* const kind = find_cluster_kind(name);
   if (kind == nullptr || find_service_kind(text) != nullptr) return std::nullopt;
   // The directory of a library's server is quoted for a shell.
-  const Words words = workers::split_command(directory);
+  const Words words = split_command(directory);
   return ClusterChoice{kind, size, words.size() == 1 ? words.front() : directory};
 }
 

@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <span>
-#include <sstream>
 
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
@@ -21,7 +20,6 @@
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/services/service_option.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -323,18 +321,6 @@ void check_names(const Deployment& deployment) {
   }
 }
 
-Variables overriding_variables(const std::string& text) {
-  Variables all;
-  for (const std::string& word : workers::split_command(text)) {
-    const std::size_t equals = word.find('=');
-    if (equals == 0 || equals == std::string::npos) {
-      refuse(whole_file, fmt::format("the setting env takes NAME=value, not \"{}\"", word));
-    }
-    all.emplace_back(word.substr(0, equals), word.substr(equals + 1));
-  }
-  return all;
-}
-
 NodeGroup clients_running(const std::string& command, const std::string& directory) {
   return {.name = "client",
           .place = whole_file,
@@ -401,8 +387,7 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
   for (const auto& [name, node] : entries_of(file, "services")) {
     add_service_entry(name, *node, deployment);
   }
-  std::istringstream options(source.services);
-  for (std::string text; std::getline(options, text);) {
+  for (const std::string& text : source.services) {
     if (const std::optional<ClusterChoice> choice = parse_cluster_choice(text)) {
       add_cluster(*choice, choice->kind->main_group, whole_file, deployment);
     } else if (text != "none") {
@@ -426,7 +411,7 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
   announce_servers(deployment, !source.command.empty());
   give_client_files(deployment);
   for (NodeGroup& program : deployment.programs) {
-    set_variables(program.environment, overriding_variables(source.environment));
+    set_variables(program.environment, {source.environment.begin(), source.environment.end()});
   }
   check_names(deployment);
   load_images(deployment);

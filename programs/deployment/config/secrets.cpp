@@ -236,8 +236,8 @@ class Originals {
 };
 
 std::vector<std::string*> commands_in(DeploymentSource& source) {
-  std::vector<std::string*> texts{&source.services, &source.environment, &source.command};
-  if (source.worker_service) texts.push_back(&*source.worker_service);
+  std::vector<std::string*> texts{&source.command};
+  for (std::string& service : source.services) texts.push_back(&service);
   return texts;
 }
 
@@ -267,12 +267,20 @@ DeploymentSource without_secrets(const DeploymentSource& source) {
     const std::string original = std::exchange(*text, without_secrets(*text));
     if (*text != original) Originals::add(*text, original);
   }
+  SecretFinder finder;
+  for (auto& [name, value] : hidden.environment) {
+    if (has_part(value, hidden_mark)) continue;
+    const std::string original = std::exchange(value, finder.hide(name, value, true));
+    if (value != original) Originals::add(value, original);
+  }
   return hidden;
 }
 
 DeploymentSource with_secrets(const DeploymentSource& source) {
   DeploymentSource whole = source;
-  for (std::string* text : commands_in(whole)) {
+  std::vector<std::string*> texts = commands_in(whole);
+  for (auto& [name, value] : whole.environment) texts.push_back(&value);
+  for (std::string* text : texts) {
     if (has_part(*text, hidden_mark))
       *text = Originals::find(*text).value_or(restored(*text, {}, false));
   }

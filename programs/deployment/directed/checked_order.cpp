@@ -7,21 +7,19 @@
 #include <tuple>
 #include <utility>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "programs/deployment/directed/conductor.hpp"
 
 namespace lockstep::deployment {
 
-Result<Order> checked_order(const Settings& settings, const Deployment& deployment,
+Result<Order> checked_order(const ProgramRun& programs, const Deployment& deployment,
                             const std::vector<Guests::Place>& replicas) {
-  Result<Order> order = parse_order(settings.text(order_setting));
-  if (!order) return order;
+  const Order& order = programs.order.value();
   std::set<std::tuple<std::size_t, std::size_t, bool>> seen;
-  for (const OrderedUnit& unit : order->units) {
+  for (const OrderedUnit& unit : order.units) {
     if (unit.is_job()) {
-      if (deployment.find(unit.node) != nullptr && takes_turns(*order, unit.node)) continue;
-      return fail(ErrorCode::invalid,
-                  "a job needs a line that starts with \"jobs begin where " + unit.node + "\"");
+      if (deployment.find(unit.node) != nullptr && takes_turns(order, unit.node)) continue;
+      return fail(ErrorCode::invalid, "a job of " + unit.node + " needs an entry in jobs_begin_at");
     }
     const auto refusal = [&](std::string_view why) {
       return fail(ErrorCode::invalid, fmt::format("request {} {}", unit.request, why));
@@ -30,9 +28,8 @@ Result<Order> checked_order(const Settings& settings, const Deployment& deployme
     const Load& load = deployment.loads[unit.load - 1];
     if (load.source && load.command.empty()) return refusal("names a whole recording");
     if (unit.step > load.steps.size()) return refusal("names a step that its load does not have");
-    if (std::cmp_greater(unit.sender, has_flag(settings, ensure_rivals_setting)
-                                          ? load.concurrency_in_test
-                                          : load.concurrency))
+    if (std::cmp_greater(unit.sender,
+                         programs.ensures_rivals ? load.concurrency_in_test : load.concurrency))
       return refusal("names a sender beyond its load's concurrency");
     if (std::ranges::count(replicas, unit.node, &Guests::Place::name) == 0)
       return refusal("names a replica that does not exist");

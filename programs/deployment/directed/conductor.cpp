@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/point.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "programs/deployment/directed/data_fields.hpp"
 #include "programs/deployment/text.hpp"
@@ -331,8 +331,7 @@ void Conductor::add_problems(Guests::Problems& problems) const {
     const std::string text = fmt::format("the unit never reached its stop. Its statements were: {}",
                                          fmt::join(seen, "; "));
     // A test moves the stop to those statements by itself.
-    if (has_flag(host_.scenario.lock_settings, all_waiters_setting))
-      return problems.warnings.push_back(text);
+    if (host_.scenario.programs.checks_all_waiters) return problems.warnings.push_back(text);
     problems.distrust = text;
   } else if (deployment_.invariants.empty()) {
     problems.warnings.emplace_back(

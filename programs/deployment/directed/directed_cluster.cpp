@@ -1,8 +1,7 @@
 // The part of DeploymentCluster that follows orders.
 #include <algorithm>
 
-#include "core/program_settings.hpp"
-#include "core/store_audit.hpp"
+#include "core/scenario.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/directed/checked_order.hpp"
 #include "programs/deployment/services/preparation.hpp"
@@ -11,8 +10,7 @@
 namespace lockstep::deployment {
 
 void DeploymentCluster::add_conductor() {
-  Result<Order> order =
-      checked_order(host().scenario.lock_settings, parts_->deployment, host().clients);
+  Result<Order> order = checked_order(host().scenario.programs, parts_->deployment, host().clients);
   if (!order) return give_up("the order cannot be followed: " + order.error().text);
   // A few requests may leave nothing that an invariant reads.
   parts_->checker.accept_no_items();
@@ -32,8 +30,8 @@ bool DeploymentCluster::run_experiment(Outcome& experiment) {
   constexpr Duration time_for_unit = 5s;
   if (!parts_ || !parts_->orders) return false;
   const Result<Order> order =
-      checked_order(experiment.scenario.lock_settings, parts_->deployment, host().clients);
-  const bool is_audit = has_flag(experiment.scenario.lock_settings, audit_setting);
+      checked_order(experiment.scenario.programs, parts_->deployment, host().clients);
+  const bool is_audit = experiment.scenario.programs.audits_stores;
   // Only a fresh run checks an invariant while the units run.
   const bool needs_monitor =
       order && !is_audit && !order->late_work &&

@@ -10,11 +10,11 @@
 #include "core/sqlite_event.hpp"
 #include "formats/protocols/redis_commands.hpp"
 #include "formats/protocols/values.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/invariants/sqlite_query.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/kernel/sqlite_calls.hpp"
-#include "programs/workers/command.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -105,7 +105,7 @@ Protocol ProbeRunner::protocol_of(const Probe& probe) const {
 std::vector<std::string> ProbeRunner::databases_of(const Probe& probe) const {
   if (probe.kind != Probe::Kind::redis || !probe.database.empty()) return {probe.database};
   const NodeGroup& service = *deployment_.find(probe.service);
-  const std::vector<std::string> words = workers::split_command(probe.text);
+  const std::vector<std::string> words = split_command(probe.text);
   if (service.names_database || words.empty()) return {service.access.database};
   const std::set<std::string> used =
       databases_with_keys(log_, protocols::redis_event(words, {}), service.node_name(1), false);
@@ -224,7 +224,7 @@ Task<std::string> ProbeRunner::send_on_kept_connection(Env& env, NodeGroup servi
   StoreConnection& connection =
       connections_.at(env.id()).try_emplace(key, service, tools_).first->second;
   if (service.kind->protocol == "redis") {
-    const std::vector<Words> commands(1, workers::split_command(text));
+    const std::vector<Words> commands(1, split_command(text));
     const Result<std::vector<Datum>> replies = co_await connection.call(env, commands);
     co_return replies ? "" : replies.error().text;
   }

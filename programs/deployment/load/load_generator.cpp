@@ -1,13 +1,12 @@
 #include "programs/deployment/load/load_generator.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/config/env_file.hpp"
-#include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -50,44 +49,45 @@ LoadGenerator::Response LoadGenerator::response_in(const HttpAnswer& answer, std
   return {step, std::to_string(last.status), location == nullptr ? "" : *location, last.body};
 }
 
-Result<void> LoadGenerator::select(const Settings& settings, std::string_view setting) {
-  if (!settings.contains(setting) || settings.text(setting) == all_loads) return {};
-  const Words words = split_at(settings.text(setting), ',');
+Result<void> LoadGenerator::select(const LoadNumbers& loads, bool silences_others) {
+  if (loads.empty()) return {};
   std::size_t found = 0;
   for (std::size_t i = 0; i < progress_.size(); ++i) {
-    if (std::ranges::count(words, std::to_string(i + 1)) > 0) {
+    if (std::ranges::count(loads, i + 1) > 0) {
       ++found;
       continue;
     }
     progress_[i].is_active = false;
-    progress_[i].is_silent |= setting == only_loads_setting;
+    progress_[i].is_silent |= silences_others;
   }
-  if (found > 0 && found == words.size()) return {};
+  if (found == loads.size()) return {};
   return fail(ErrorCode::invalid,
-              fmt::format("{} is \"{}\", but must be \"all\" or a list of different numbers from 1 "
-                          "to {}, which is the number of loads",
-                          setting, settings.text(setting), progress_.size()));
+              fmt::format("{} is \"{}\", but must be a list of different numbers from 1 to {}, "
+                          "which is the number of loads",
+                          silences_others ? "only_loads" : "active_loads", fmt::join(loads, ","),
+                          progress_.size()));
 }
 
-Result<void> LoadGenerator::configure(const Settings& settings) {
+Result<void> LoadGenerator::configure(const ProgramRun& programs) {
   for (const Load& load : deployment_.loads) {
-    if (load.source && load.source->error && source_of(settings).recorded.empty())
+    if (load.source && load.source->error && !programs.recorded)
       return fail(ErrorCode::invalid, load.source->har + ": " + load.source->error->text);
   }
-  if (has_flag(settings, warm_up_setting)) warm_up_ = WarmUp::due;
-  const Result<void> selected = select(settings, active_loads_setting);
-  return selected ? select(settings, only_loads_setting) : selected;
+  if (programs.warms_up) warm_up_ = WarmUp::due;
+  const Result<void> selected = select(programs.active_loads, false);
+  return selected ? select(programs.only_loads, true) : selected;
 }
 
-void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern,
+void LoadGenerator::start(sim::World& world, Duration start_date, TrafficPattern pattern,
                           bool ensures_rivals) {
   world_ = &world;
   ensures_rivals_ = ensures_rivals;
   run_.awaits_load = !deployment_.loads.empty();
-  avoids_paused_ = pattern != traffic::plain;
-  sends_bursts_ = pattern == traffic::bursts;
-  is_serial_ = pattern == traffic::serial;
-  has_rounds_ = !deployment_.invariants.empty() && (is_serial_ || pattern == traffic::rounds);
+  avoids_paused_ = pattern != TrafficPattern::plain;
+  sends_bursts_ = pattern == TrafficPattern::bursts;
+  is_serial_ = pattern == TrafficPattern::serial;
+  has_rounds_ =
+      !deployment_.invariants.empty() && (is_serial_ || pattern == TrafficPattern::rounds);
   const auto add_node = [&](const std::string& name, sim::Node::Main main) {
     own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
     run_.proxies.push_back(own_nodes_.back());

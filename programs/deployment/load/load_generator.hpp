@@ -11,6 +11,8 @@
 #include "core/application_log.hpp"
 #include "core/events.hpp"
 #include "core/order.hpp"
+#include "core/program_run.hpp"
+#include "core/scenario.hpp"
 #include "programs/deployment/load/http_client.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/recorded/suite_watch.hpp"
@@ -54,11 +56,10 @@ class LoadGenerator {
   /// Replicas for which this is true are avoided as paused ones are.
   std::function<bool(const sim::Node&)> is_cut_off = [](const sim::Node&) { return false; };
 
-  /// Applies active_loads_setting, only_loads_setting and warm_up_setting. Call it before `start`.
-  Result<void> configure(const Settings& settings);
-  /// Adds the senders. They begin when all programs have started. `pattern` is a value of
-  /// traffic_setting.
-  void start(sim::World& world, Duration start_date, std::string_view pattern, bool ensures_rivals);
+  /// Chooses the loads and the warm-up. Call it before `start`.
+  Result<void> configure(const ProgramRun& programs);
+  /// Adds the senders. They begin when all programs have started.
+  void start(sim::World& world, Duration start_date, TrafficPattern pattern, bool ensures_rivals);
   /// Before `start`, this makes the senders wait for `send`.
   void direct() { is_directed_ = true; }
   bool awaits_orders() const { return std::ssize(ordered_senders_) == senders_; }
@@ -149,7 +150,7 @@ class LoadGenerator {
     Answer answer{};
   };
 
-  Result<void> select(const Settings& settings, std::string_view setting);
+  Result<void> select(const LoadNumbers& loads, bool silences_others);
   Task<void> warm_up(Env& env);
   Task<void> send_ordered(std::size_t number);
   const Ordered* earlier_unit(std::size_t number, std::size_t step) const;

@@ -40,7 +40,7 @@ Variables placeholders_of(const RecordedRequest& request, const Variables& kept,
                           const Variables& cookies, const Variables& hidden) {
   Variables values = hidden;
   for (std::size_t i = 0; i < request.links.size(); ++i) {
-    const Link& link = request.links[i];
+    const ResponseLink& link = request.links[i];
     const std::string* const captured = value_in(kept, variable_of(link));
     std::string value = captured != nullptr ? *captured : fill_in(link.fallback, hidden);
     for (const auto& [name, cookie] : cookies) {
@@ -128,15 +128,14 @@ void LoadGenerator::add_recording(std::size_t load, const EventLog& log,
   const Progress& progress = progress_[load];
   if (progress.node_of_tests.empty()) return;
   Exchanges exchanges = suites_.exchanges(progress.node_of_tests, log, deployment_);
-  UnsentRequests unsent = take_unsent(exchanges);
+  evidence.unsent = take_unsent(exchanges);
   RecordedRequests requests = renumbered(linked_requests(exchanges), deployment_.loads.size() + 1);
   hide_known_secrets(requests, deployment_.secrets);
   for (RecordedRequest& request : requests) {
     request.recording = load + 1;
     request.name = endpoint_of(request);
   }
-  evidence.recorded = recorded_text(
-      {.requests = std::move(requests), .writes_responses = true, .unsent = std::move(unsent)});
+  evidence.recorded = std::move(requests);
   evidence.failures = progress.failures_of_tests;
 }
 

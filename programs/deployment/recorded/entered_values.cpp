@@ -183,7 +183,7 @@ RecordedLoads sealed(RecordedLoads loads, const Deployment& deployment) {
     sealer.seal(request);
     // These come from the application, which may have repeated a value in them.
     for (std::string& key : request.changes) key = mask.in_key(key);
-    for (Link& link : request.links) {
+    for (ResponseLink& link : request.links) {
       const std::size_t quote = start_of_quote(link.selector);
       link.selector = link.selector.substr(0, quote) + mask.in_words(link.selector.substr(quote));
     }

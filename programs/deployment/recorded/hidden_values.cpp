@@ -48,7 +48,7 @@ void hide_within_texts(RecordedRequest& request, const std::string& name,
         text->replace(at, form.size(), placeholder);
     }
   }
-  for (Link& link : request.links) {
+  for (ResponseLink& link : request.links) {
     if (has_part(link.selector, secret)) link.selector = "header:none";
   }
 }
@@ -77,7 +77,7 @@ std::string variable_name_for(const std::string& field) {
 std::vector<std::string*> texts_of(RecordedRequest& request) {
   std::vector<std::string*> texts{&request.target, &request.body};
   for (auto& [name, value] : request.headers) texts.push_back(&value);
-  for (Link& link : request.links) texts.push_back(&link.fallback);
+  for (ResponseLink& link : request.links) texts.push_back(&link.fallback);
   return texts;
 }
 
@@ -92,7 +92,7 @@ void hide_known_secrets(RecordedRequests& requests, const Variables& secrets) {
         changes.push_back({value, placeholder_for(names.at(value.value))});
     }
     change_values(request, std::move(changes));
-    for (Link& link : request.links) {
+    for (ResponseLink& link : request.links) {
       if (is_distinctive(link.fallback) && names.contains(link.fallback))
         link.fallback = placeholder_for(names.at(link.fallback));
     }
@@ -126,7 +126,7 @@ Variables secrets_of_visit(const RecordedRequests& requests) {
       add(value.name, value.value);
       found.push_back({value, ""});
     }
-    for (const Link& link : request.links) {
+    for (const ResponseLink& link : request.links) {
       if (is_distinctive(link.fallback) && !has_part(link.fallback, hidden_mark))
         add("token", link.fallback);
     }

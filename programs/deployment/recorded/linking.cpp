@@ -154,19 +154,19 @@ class Linker {
   }
 
   /// A CSRF token may repeat a cookie.
-  std::optional<Link> link_to_cookie(const RequestValue& value, std::size_t index) const {
+  std::optional<ResponseLink> link_to_cookie(const RequestValue& value, std::size_t index) const {
     for (const auto& cookie : cookies_in(exchanges_[index].request.headers, "cookie")) {
       if (percent_decoded(cookie.second) == value.value && is_distinctive(value.value) &&
           std::ranges::count(visitors_.foreign_cookies(index), cookie) == 0)
-        return Link{0, cookie.first};
+        return ResponseLink{0, cookie.first};
     }
     return std::nullopt;
   }
 
   /// Browsers drop the content of a page that the user has left, and Chrome also the cookies. A
   /// token's own name then says where it was, and the recorded value remains if it is not there.
-  std::optional<Link> link_by_name(const RequestValue& value,
-                                   const RecordedRequest& request) const {
+  std::optional<ResponseLink> link_by_name(const RequestValue& value,
+                                           const RecordedRequest& request) const {
     const auto page = last_pages_.find(request.visitor);
     const bool lacks_page =
         page != last_pages_.end() && exchanges_[page->second].response.body.empty();
@@ -177,8 +177,8 @@ class Linker {
         (!is_header && value.part != RequestValue::Part::body))
       return std::nullopt;
     if (lacks_page && !(lacks_cookies_ && is_header && name != "csrf-token"))
-      return Link{page->second + 1, "input:" + name, value.value};
-    if (lacks_cookies_ && is_header) return Link{0, name, value.value};
+      return ResponseLink{page->second + 1, "input:" + name, value.value};
+    if (lacks_cookies_ && is_header) return ResponseLink{0, name, value.value};
     return std::nullopt;
   }
 
@@ -190,7 +190,7 @@ class Linker {
       const bool is_referer = value.part == RequestValue::Part::header &&
                               request.headers[value.header].first == "referer";
       if (overlaps(value, changes) || is_referer) continue;
-      std::optional<Link> link = link_to_cookie(value, request.number - 1);
+      std::optional<ResponseLink> link = link_to_cookie(value, request.number - 1);
       if (!link) link = responses.link_for(value, request.target);
       if (!link) link = link_by_name(value, request);
       if (!link) continue;

@@ -109,12 +109,12 @@ void add_entered_mask(const Variables& values, const RecordedRequests& routes,
   deployment.entered_mask = mask;
   for (RecordedRequest& request : requests) {
     for (std::string& key : request.changes) key = mask->unmasked(key);
-    for (Link& link : request.links) link.selector = mask->unmasked(link.selector);
+    for (ResponseLink& link : request.links) link.selector = mask->unmasked(link.selector);
   }
 }
 
-/// Gives the requests their values, and the deployment its mask. A text that is not sealed is that
-/// of an earlier release, or of the replay that must see which values reach the stores.
+/// Gives the requests their values, and the deployment its mask. Loads that are not sealed are
+/// those of an earlier release, or of the replay that must see which values reach the stores.
 void add_values_of_visits(RecordedLoads& loads, bool is_whole_visit, Deployment& deployment) {
   RecordedRequests visits = requests_of_har_files(deployment, deployment.loads.size() + 1);
   Variables masked = secrets_of_visit(visits);
@@ -170,7 +170,7 @@ Result<void> place_requests(RecordedRequests requests, Deployment& deployment) {
                               request.group));
     Load& head = loads[request.recording - 1];
     if (!head.source || head.concurrency == 0) head = usual;
-    for (const Link& link : request.links) {
+    for (const ResponseLink& link : request.links) {
       if (link.source == 0 || link.source >= request.number || !loads[link.source - 1].recorded)
         continue;
       const Result<HttpSelector> selector = HttpSelector::parse(link.selector);
@@ -193,22 +193,21 @@ Result<void> place_requests(RecordedRequests requests, Deployment& deployment) {
 
 }  // namespace
 
-Result<void> add_recorded_loads(const std::string& text, Deployment& deployment) {
-  Result<RecordedLoads> loads = text.empty() ? RecordedLoads() : parse_recorded(text);
-  if (!loads) return fail(loads.error());
-  if (text.empty() || loads->is_sealed || has_part(text, hidden_mark))
-    add_values_of_visits(*loads, text.empty(), deployment);
+Result<void> add_recorded_loads(const SharedLoads& recorded, Deployment& deployment) {
+  RecordedLoads loads = recorded ? *recorded : RecordedLoads();
+  if (!recorded || loads.is_sealed || !hidden_names_in(loads.requests).empty())
+    add_values_of_visits(loads, !recorded, deployment);
   for (Load& load : deployment.loads) {
-    if (!text.empty() || !load.source || load.source->tests.empty()) continue;
+    if (recorded || !load.source || load.source->tests.empty()) continue;
     load.command = load.source->tests;
     load.concurrency_in_test = load.concurrency = load.requests = 1;
     load.timeout = longest_suite;
   }
-  deployment.sends_recordings_once = loads->is_sent_once;
-  return place_requests(std::move(loads->requests), deployment);
+  deployment.sends_recordings_once = loads.is_sent_once;
+  return place_requests(std::move(loads.requests), deployment);
 }
 
-std::string variable_of(const Link& link) {
+std::string variable_of(const ResponseLink& link) {
   return fmt::format("{} {}", link.source, link.selector);
 }
 

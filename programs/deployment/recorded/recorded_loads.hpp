@@ -5,12 +5,12 @@
 
 namespace lockstep::deployment {
 
-/// `text` is the value of recorded_setting. Without one, the loads are all requests of the HAR
+/// Without `recorded`, the loads are all requests of the HAR
 /// files, and the tests become commands. The deployment must have its other secrets.
-Result<void> add_recorded_loads(const std::string& text, Deployment& deployment);
+Result<void> add_recorded_loads(const SharedLoads& recorded, Deployment& deployment);
 
 /// The name under which a sender keeps the value of a link.
-std::string variable_of(const Link& link);
+std::string variable_of(const ResponseLink& link);
 
 RecordedRequests recorded_requests_of(const Deployment& deployment);
 

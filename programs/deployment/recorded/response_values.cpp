@@ -216,8 +216,8 @@ std::string ResponseValues::selector_of(const Occurrence& found, const RequestVa
   return "after:" + rule_for_token(readable_body(response), found.offset, value.value.size());
 }
 
-std::optional<Link> ResponseValues::link_for(const RequestValue& value,
-                                             const std::string& target) const {
+std::optional<ResponseLink> ResponseValues::link_for(const RequestValue& value,
+                                                     const std::string& target) const {
   const auto known = occurrences_.find(value.value);
   if (known == occurrences_.end() || known->second.empty()) return std::nullopt;
   const Occurrence* best = is_distinctive(value.value) ? &known->second.front() : nullptr;
@@ -242,7 +242,7 @@ std::optional<Link> ResponseValues::link_for(const RequestValue& value,
   if (best == nullptr) return std::nullopt;
   constexpr std::size_t longest_plain_number = 5;
   const bool is_plain = value.value.size() <= longest_plain_number && number_in<int>(value.value);
-  return Link{best->index + 1, selector_of(*best, value), is_plain ? value.value : ""};
+  return ResponseLink{best->index + 1, selector_of(*best, value), is_plain ? value.value : ""};
 }
 
 }  // namespace lockstep::deployment

@@ -23,7 +23,7 @@ class ResponseValues {
   void add(std::size_t index, const std::vector<RequestValue>& sent);
   /// Its source counts the exchanges from 1. A short value, such as 7, is linked only if its names
   /// in both places say that it identifies the same kind of thing.
-  std::optional<Link> link_for(const RequestValue& value, const std::string& target) const;
+  std::optional<ResponseLink> link_for(const RequestValue& value, const std::string& target) const;
 
  private:
   struct Occurrence {

@@ -92,7 +92,7 @@ bool may_tell_requests_apart(const RequestValue& value, const std::string& real,
 }  // namespace
 
 RecordedRequest SharedObjects::mapped(RecordedRequest request, const Mapping& mapping) const {
-  for (Link& link : request.links) {
+  for (ResponseLink& link : request.links) {
     if (mapping.numbers.contains(link.source)) link.source = mapping.numbers.at(link.source);
   }
   if (mapping.visitors.contains(request.visitor))
@@ -122,7 +122,8 @@ const RecordedRequest* SharedObjects::stand_in_for(const RecordedRequest& reques
             : std::ranges::count(std::views::values(mapping.visitors), copy.visitor) > 0;
     if (kind_of(copy) == kind_of(request) && !is_in_state(copy.number) && !is_other_visitor &&
         std::ranges::all_of(copy.needs, is_in_state) &&
-        std::ranges::equal(copy.links, wanted.links, {}, &Link::source, &Link::source))
+        std::ranges::equal(copy.links, wanted.links, {}, &ResponseLink::source,
+                           &ResponseLink::source))
       return &copy;
   }
   return nullptr;
@@ -190,7 +191,7 @@ bool SharedObjects::is_same_as_recorded(std::size_t copy, std::size_t recorded) 
 /// A token from an earlier response, such as that of a form, may be valid only once.
 std::size_t SharedObjects::add_with_new_source(RecordedRequest request, std::size_t source) {
   const std::size_t again = add(at(source), "again");
-  for (Link& link : request.links) {
+  for (ResponseLink& link : request.links) {
     if (link.source == source) link.source = again;
   }
   request.needs.push_back(again);
@@ -215,7 +216,7 @@ std::vector<std::size_t> SharedObjects::add_rivals(std::size_t number) {
     numbers.push_back(add(std::move(rival), ""));
   }
   for (const std::size_t need : original.needs | std::views::reverse) {
-    if (std::ranges::count(original.links, need, &Link::source) > 0)
+    if (std::ranges::count(original.links, need, &ResponseLink::source) > 0)
       numbers.push_back(add_with_new_source(original, need));
   }
   return numbers;

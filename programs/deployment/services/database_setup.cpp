@@ -8,9 +8,9 @@
 #include "formats/history/detect.hpp"
 #include "formats/protocols/values.hpp"
 #include "formats/text/gzip.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -45,7 +45,7 @@ void add_names_in_line(std::string_view line, DumpNames& names) {
     const std::size_t at = upper.rfind(phrase);
     if (at == std::string::npos) return;
     const std::string_view rest = line.substr(at + phrase.size());
-    const Words words = workers::split_command(rest.substr(0, rest.find_first_of(";,")));
+    const Words words = split_command(rest.substr(0, rest.find_first_of(";,")));
     if (words.empty()) return;
     const std::string name(stripped(words.front(), "`"));
     add_once(list, has_part("\"'`", rest.substr(0, 1)) ? name : protocols::to_lower(name));

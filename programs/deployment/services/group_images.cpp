@@ -6,12 +6,12 @@
 #include <map>
 
 #include "formats/text/shell_word.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/config/compose/compose_merge.hpp"
 #include "programs/deployment/config/compose/compose_service.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/services/volume_plan.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -114,8 +114,7 @@ void read_image_keys(const Fields& fields, NodeGroup& group) {
       refuse(fields.place(key), fmt::format("{} needs an image", key));
   }
   if (!group.image) return;
-  if (fields.has("entrypoint"))
-    group.image->entrypoint = workers::split_command(fields.text("entrypoint"));
+  if (fields.has("entrypoint")) group.image->entrypoint = split_command(fields.text("entrypoint"));
   for (const std::string& text : fields.texts("volumes")) {
     const Mount mount = mount_of_volume(volume_in_long_syntax(text, group.directory));
     std::erase_if(group.image->mounts,
@@ -138,14 +137,14 @@ void load_images(Deployment& deployment) {
   plan_volumes(deployment);
 }
 
-std::string image_digests_of(const Deployment& deployment) {
-  Words lines;
+std::map<std::string, std::string> image_digests_of(const Deployment& deployment) {
+  std::map<std::string, std::string> digests;
   for (const auto* groups : {&deployment.services, &deployment.programs, &deployment.jobs}) {
     for (const NodeGroup& group : *groups) {
-      if (group.image) lines.push_back(group.name + "=" + group.image->loaded.digest);
+      if (group.image) digests[group.name] = group.image->loaded.digest;
     }
   }
-  return fmt::format("{}", fmt::join(lines, "\n"));
+  return digests;
 }
 
 }  // namespace lockstep::deployment

@@ -14,7 +14,7 @@ void read_image_keys(const Fields& fields, NodeGroup& group);
 /// Fetches the images, and decides what each volume becomes. Throws BadValue.
 void load_images(Deployment& deployment);
 
-/// "web=sha256:...", with one line for each group that has an image.
-std::string image_digests_of(const Deployment& deployment);
+/// "sha256:..." for each group that has an image.
+std::map<std::string, std::string> image_digests_of(const Deployment& deployment);
 
 }  // namespace lockstep::deployment

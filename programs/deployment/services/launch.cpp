@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "formats/text/shell_word.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/text.hpp"
@@ -28,7 +29,7 @@ void set_environment(programs::Program& program, const Variables& variables) {
 }
 
 bool needs_shell(const std::string& command) {
-  const Words words = workers::split_command(command);
+  const Words words = split_command(command);
   return command.find_first_of("$|&;<>*`\n") != std::string::npos ||
          (!words.empty() && has_part(words.front(), "="));
 }
@@ -103,7 +104,7 @@ bool move_into_image(programs::Program& client, const NodeGroup& service) {
   }
   const bool has_choice = client.argv.front() == kind.client.front() && !kind.image_clients.empty();
   for (const std::string& command : has_choice ? kind.image_clients : Words{client.argv.front()}) {
-    moved.argv = workers::split_command(command);
+    moved.argv = split_command(command);
     const auto has_program = [&](const std::string& directory) {
       return !service.image->loaded.find(directory + "/" + moved.argv.front()).empty();
     };
@@ -182,7 +183,7 @@ programs::Program own_program(const NodeGroup& group, const std::string& command
   if (command.empty() && !image.entrypoint) append(argv, image.loaded.command);
   append(argv, has_words              ? group.words
                : needs_shell(command) ? Words{"/bin/sh", "-c", command}
-                                      : workers::split_command(command));
+                                      : split_command(command));
   programs::Program program = image_program(image, std::move(argv), image.mounts);
   set_environment(program, group.environment);
   program.data = group.client_data;
@@ -224,7 +225,7 @@ programs::Program tool_program(const NodeGroup& service, const std::string& node
       .working_directory = service.directory};
   for (const std::string& word : words) {
     if (word == "{words}") {
-      append(program.argv, workers::split_command(fill_in("{query}", values)));
+      append(program.argv, split_command(fill_in("{query}", values)));
     } else if (word == "{server}") {
       program.argv.push_back(find_service_program(*service.kind, service.kind->programs.front()));
     } else {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "formats/protocols/redis_key_specs.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/launch.hpp"
@@ -46,10 +46,14 @@ std::string tls_key_of(const NodeGroup& service, const programs::PathResolver* f
   return {};
 }
 
+bool prepares_bytecode(const Scenario& scenario) {
+  return runs_deployment(scenario) && scenario.programs.prepares_bytecode;
+}
+
 }  // namespace
 
 void Launcher::introduce_services() {
-  const auto loaded = deployment_of(host().scenario.lock_settings);
+  const auto loaded = deployment_of(host().scenario);
   if (!loaded) return programs().give_up(loaded.error().text);
   deployment_ = *loaded;
   hide_in_reports(workers::SecretMask(deployment().secrets, deployment().entered_mask));
@@ -64,7 +68,7 @@ void Launcher::introduce_services() {
     program_data_ = *data;
   }
   for (const NodeGroup& group : deployment().programs) {
-    if (!has_flag(host().scenario.lock_settings, "bytecode")) break;
+    if (!prepares_bytecode(host().scenario)) break;
     const Result<std::string> bytecode = bytecode_of(group, start_date().value_or(0s));
     if (!bytecode)
       return programs().give_up("Python's bytecode cannot be prepared: " + bytecode.error().text +
@@ -82,8 +86,7 @@ void Launcher::introduce_services() {
     protocols::apply_key_specs(commands_of_server(*member->group, data_ + "/" + member->name),
                                command);
   };
-  const Settings& settings = host().scenario.lock_settings;
-  if (settings.contains("read_tls") && !settings.flag("read_tls")) return;
+  if (!host().scenario.programs.reads_tls) return;
   programs().tls_key_of = [this](NodeId server) {
     const Nodes::Member* const member = nodes_->find(server);
     const RunAttempt* const attempt = host().attempt;
@@ -148,12 +151,12 @@ programs::Program Launcher::program_for(const Env& client) const {
   const bool needs_empty_data = group.cluster && group.client_data.empty();
   programs::Program program =
       main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data,
-                   has_flag(host().scenario.lock_settings, "quick_jit"));
+                   runs_deployment(host().scenario) && host().scenario.programs.has_quick_jit);
   const bool has_more_replicas =
       &group == deployment().clients() && host().scenario.clients > group.replicas;
   if (has_more_replicas && group.image && program.container)
     program.container->mounts = group.image->mounts_of_replicas;
-  if (has_flag(host().scenario.lock_settings, "bytecode"))
+  if (prepares_bytecode(host().scenario))
     use_bytecode(program, bytecode_of(group, start_date().value_or(0s)).value_or(""));
   return program;
 }

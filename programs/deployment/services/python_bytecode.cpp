@@ -9,12 +9,12 @@
 
 #include "core/cancellation.hpp"
 #include "core/digest.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/cache_directory.hpp"
 #include "programs/cache_entries.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -51,7 +51,7 @@ bool runs_python(const programs::Program& program) {
            });
   };
   return std::ranges::any_of(program.argv, [&](const std::string& argument) {
-    return std::ranges::any_of(workers::split_command(argument), is_python);
+    return std::ranges::any_of(split_command(argument), is_python);
   });
 }
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "formats/history/detect.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/config/connection_settings.hpp"
 #include "programs/deployment/config/toml_fields.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -116,7 +116,7 @@ Access own_access_of(const NodeGroup& service) {
   Words words = service.arguments;
   // A Compose file may start the server through a shell.
   for (const std::string& word : service.words)
-    std::ranges::copy(workers::split_command(word), std::back_inserter(words));
+    std::ranges::copy(split_command(word), std::back_inserter(words));
   for (std::size_t i = 1; i < words.size(); ++i) {
     if (words[i].starts_with('$')) {
       const std::string* const value = value_in(variables, stripped(words[i], "${}"));
@@ -157,7 +157,7 @@ std::vector<ConnectionSettings> connections_of(const Deployment& deployment) {
   for (const auto* groups : {&deployment.programs, &deployment.jobs}) {
     for (const NodeGroup& program : *groups) {
       std::ranges::move(connections_in(program.environment), std::back_inserter(all));
-      for (const std::string& word : workers::split_command(program.command)) {
+      for (const std::string& word : split_command(program.command)) {
         const auto settings = has_part(word, "$") ? std::nullopt : parse_connection_string(word);
         if (settings) all.push_back(*settings);
       }

@@ -4,13 +4,13 @@
 
 #include <filesystem>
 
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/split_command.hpp"
 #include "formats/text/suggest.hpp"
 #include "programs/deployment/config/read_cluster.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -65,7 +65,7 @@ NodeGroup independent_servers(const std::string& text, const std::string& prefix
   if (find_service_kind(text) != nullptr) {
     return {.name = text, .place = whole_file, .kind = kind_named(text, whole_file)};
   }
-  const Words words = workers::split_command(text);
+  const Words words = split_command(text);
   if (words.empty()) refuse(whole_file, prefix + "the service is empty");
   return {.name = name_of_server_program(words.front()), .place = whole_file, .command = text};
 }
@@ -73,7 +73,7 @@ NodeGroup independent_servers(const std::string& text, const std::string& prefix
 /// Library tests that release 813cb53 saved name a script such as "libraries/services/redis.sh".
 /// The product's file in data/services/ now describes that server.
 std::string replace_released_script(const std::string& text) {
-  const Words words = workers::split_command(text);
+  const Words words = split_command(text);
   if (words.size() != 1) return text;
   const fs::path script = words.front();
   const fs::path libraries = script.parent_path().parent_path();
@@ -127,7 +127,7 @@ NodeGroup service_of_option(const std::string& text, const std::string& director
   if (service.command.empty()) service.kind = kind_named(service.name, whole_file);
   if (!replicated) return service;
   if (service.kind == nullptr) {
-    check_server_file(workers::split_command(service.command).front(), directory);
+    check_server_file(split_command(service.command).front(), directory);
   }
   service.name = host_name_for(service.name);
   service.replicas = cluster_size(replicated->count, 1, whole_file);

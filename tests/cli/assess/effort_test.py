@@ -168,26 +168,26 @@ class Loads(Case):
             + '[[invariant]]\nredis = "GET bad:left"\nequals.redis = "GET bad:right"\n'
             + invariant)
 
-    def loads_of_bug(self, options=()):
+    def loads_of_bug(self):
         """Only the endpoint bad/split has a bug, which needs a crash."""
-        test = self.start_test(".", "--faults", "client-crash", "--quick", "-o", "out", *options)
+        test = self.start_test(".", "--faults", "client-crash", "--quick", "-o", "out")
         self.assertRegex(test.communicate()[0], "^BUG")
         saved = tomllib.loads((self.app / "out/finding.data-damage.toml").read_text())
-        self.assertEqual([fault["kind"] for fault in saved["faults"]], ["crash"])
-        return saved["lock_settings"]["only_loads"]
+        self.assertEqual([fault["kind"] for fault in saved["faults"]], ["client-crash"])
+        return saved["programs"]["only_loads"]
 
     def test_a_fault_runs_without_the_loads_that_use_other_data(self):
         self.write("bad/split a/set a/set a/set")
-        self.assertEqual(self.loads_of_bug(("--set", "group_loads=true")), "1")
+        self.assertEqual(self.loads_of_bug(), [1])
 
     def test_a_load_that_shares_a_key_is_a_rival(self):
         self.write("bad/split a/set a/set a/set bad/split")
-        self.assertEqual(self.loads_of_bug(), "1,5")
+        self.assertEqual(self.loads_of_bug(), [1, 5])
 
     def test_a_load_that_one_invariant_relates_is_a_rival(self):
         self.write("bad/split b/set b/set b/set a/set",
                    '[[invariant]]\nredis = "GET bad:left"\nat_least.redis = "GET a:left"')
-        self.assertEqual(self.loads_of_bug(), "1,5")
+        self.assertEqual(self.loads_of_bug(), [1, 5])
 
     def test_an_invariant_that_needs_another_load_is_not_accused(self):
         self.write("bad/set bad/set bad/set d/split e/set",
@@ -211,7 +211,7 @@ class Loads(Case):
             self.write("bad/split")
             self.start_test(".", "--faults", "client-crash", "--quick", "-o", "out").communicate()
             saved = tomllib.loads((self.app / "out/finding.data-damage.toml").read_text())
-            return saved["lock_settings"].get("warm_up", False)
+            return saved["programs"].get("warm_up", False)
         self.assertFalse(is_warmed_up(0))
         self.assertTrue(is_warmed_up(60))
 
@@ -299,12 +299,6 @@ class Cache(Case):
         shutil.rmtree(self.cache)
         self.assertEqual(self.run_once(), edited)
         self.assertEqual(set(self.app.rglob("*")), files)
-
-    def test_a_saved_run_without_the_setting_gets_no_bytecode(self):
-        self.run_once()
-        saved = (self.top / "out").rename(self.top / "saved") / "scenario.toml"
-        saved.write_text(saved.read_text().replace("bytecode = true\n", ""))
-        self.assertEqual(self.run_once(target=saved)[0], "compiled 30 old")
 
     def test_the_entry_that_was_unused_for_longest_is_dropped(self):
         first, second = self.add_entry("a"), self.add_entry("b")

@@ -107,7 +107,7 @@ TEST_F(TestCommand, SLOW_TheBugWithTheSimplestFailureComesFirst) {
       run_json({"test", "redis-setnx", "--budget", "15s", "-o", path("out")});
   EXPECT_THAT(ids_of(result, "bug"), ElementsAre("deadlock", "foreign-release"));
   EXPECT_THAT(content(path("out/finding.deadlock.toml")),
-              testing::AllOf(HasSubstr("kind = \"crash\""), HasSubstr("\"self\"")));
+              testing::AllOf(HasSubstr("kind = \"client-crash\""), HasSubstr("\"self\"")));
 }
 
 TEST_F(TestCommand, APartOfANameSuggestsTheShortestLockWithIt) {

@@ -112,19 +112,6 @@ TEST_F(RecordedChoice, ARivalsKeyHasTheFormatOfAHiddenOneButNoneOfItsDigits) {
             "88888888-8888-4888-8888-888888888881");
 }
 
-TEST_F(RecordedChoice, TheTextOfAScenarioHasNoRecordedResponse) {
-  add("");
-  recording.requests[0].number = 2;
-  recording.requests[0].response = {{"secretword"}};
-  const auto parsed = [&](bool writes_responses) {
-    const std::string text = deployment::recorded_text(
-        {.requests = recording.requests, .writes_responses = writes_responses});
-    return deployment::parse_recorded(text)->requests.at(0).response;
-  };
-  EXPECT_EQ(parsed(false), std::nullopt);
-  EXPECT_EQ(parsed(true), recording.requests[0].response);
-}
-
 TEST(RecordedLedger, AWriterHoldsOnlyIfItsEndpointWasRacedAsAWriter) {
   const LedgerKey key{LedgerKey::Kind::request, "POST /pay (request 1)"};
   const auto status = [&](const directed::RaceResult& races, bool is_shard = false) {
@@ -149,7 +136,7 @@ TEST(RecordedLedger, ACaseThatFailsInTheSearchDoesNotHoldWithTheRestOfItsEndpoin
   chosen.loads.emplace_back().source.emplace();
   RecordingNotes notes;
   for (const std::size_t position : {1U, 2U}) {
-    chosen.loads.emplace_back().recorded = deployment::RecordedRequest{
+    chosen.loads.emplace_back().recorded = RecordedRequest{
         .number = position + 1, .recording = 1, .position = position, .name = "POST /pay"};
     const LedgerKey key{LedgerKey::Kind::request, fmt::format("POST /pay (request {})", position)};
     notes.awaited.push_back({key, "POST /pay", true, true});

@@ -57,8 +57,8 @@ Scenario real_scenario(const Scenario& model, const deployment::Library& library
   const int seconds = static_cast<int>(work / 1s) + 1;
   Scenario real;
   real.lock = real.workload = worker_lock;
-  real.lock_settings.put("command", library.command(seconds));
-  real.lock_settings.put("service", service_like(model.lock_settings, library));
+  real.programs.command = library.command(seconds);
+  real.programs.services = {service_like(model.lock_settings, library)};
   real.lock_settings.put("lease", lease);
   real.clients = model.clients;
   real.duration = model.duration;

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "formats/scenario/fields.hpp"
 #include "formats/scenario/toml.hpp"
 #include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
@@ -59,7 +58,7 @@ TEST(ScenarioToml, PlacesOfValuesAreKept) {
   ASSERT_TRUE(file);
   EXPECT_EQ(to_text(file->place_of("lock")), "1:8");
   EXPECT_EQ(to_text(file->place_of("faults[0].kind")), "3:8");
-  EXPECT_EQ(to_text(file->place_of("faults[0].targets[0]")), "5:11");
+  EXPECT_EQ(to_text(file->place_of("faults[0].targets[0]")), "5:12");
   EXPECT_EQ(to_text(file->place_of("faults[0].lasts")), "2:1");
   EXPECT_EQ(to_text(file->place_of("workload")), "1:1");
 }
@@ -74,7 +73,7 @@ TEST(ScenarioToml, ErrorsNameThePlace) {
   messages.expect_error_at("2:12", error_after_lock("duration = \"-60s\""));
   messages.expect_error_at("2:12", error_after_lock("resource = \"RP9\""));
   messages.expect_error_at("2:8", error_after_lock("seed = -1"));
-  messages.expect_error_at("2:18", error_after_lock("schema_version = 2"));
+  messages.expect_error_at("2:18", error_after_lock("schema_version = 3"));
   messages.expect_error_at("3:15", error_after_lock("[network]\nlatency_min = \"2s\""));
 }
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "core/fault_kinds.hpp"
-#include "core/program_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/plan/narrowed_plan.hpp"
 #include "harness/assess/plan/point_rules.hpp"
 #include "harness/assess/plan/point_trials.hpp"
@@ -253,7 +253,7 @@ TEST(ProgramPlan, EndsARunWithAPauseBeforeAWriteThatLaterRequestsWouldReplace) {
     return trial.attempts.size() == 1 && trial.attempts[0].placement == Attempt::Placement::last &&
            trial.attempts[0].main.fault.kind == FaultKindId::pause &&
            trial.attempts[0].main.fault.when.step == tests::point_before("SET copy") &&
-           trial.scenario.lock_settings.text(traffic_setting) == traffic::ending;
+           trial.scenario.programs.traffic == TrafficPattern::ending;
   }));
 }
 

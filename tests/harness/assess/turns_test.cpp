@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
@@ -19,10 +19,7 @@ class ReportedLock : public testing::Test {
     record.processes = {"app-1", "app-2", "app-3", "app-4"};
     record.events = log;
     record.healed_at = record.ended_at = WorldTime(30s);
-    settings.put(turns_setting, std::string(turns::unknown));
-    settings.put(rival_interval_setting, Duration(3s));
-    settings.put(period_setting, Duration(0s));
-    settings.put(attempts_setting, std::string());
+    programs.rival_interval = 3s;
   }
 
   void tries(const std::string& client, Duration at) {
@@ -49,9 +46,9 @@ class ReportedLock : public testing::Test {
     record.faults = {{0, kind, {"app-1"}, "a fault", WorldTime(from), WorldTime(from + length)}};
   }
 
-  std::string learned_turns() {
+  LockTurns learned_turns() {
     add_learned_turns(outcome.scenario, outcome);
-    return settings.text(turns_setting);
+    return programs.turns;
   }
 
   bool has_tested_pause_beyond(Duration lease) const {
@@ -65,14 +62,14 @@ class ReportedLock : public testing::Test {
   std::shared_ptr<EventLog> log = std::make_shared<EventLog>();
   Outcome outcome;
   Record& record = outcome.record;
-  Settings& settings = outcome.scenario.lock_settings;
+  ProgramRun& programs = outcome.scenario.programs;
 };
 
 TEST_F(ReportedLock, MustBeHeldAfterAFaultIfItIsHeldAgainWithoutOne) {
   holds(1s, 2s);
   holds(3s, 4s);
-  EXPECT_EQ(learned_turns(), turns::repeated);
-  EXPECT_TRUE(has_learned_attempts(settings));
+  EXPECT_EQ(learned_turns(), LockTurns::repeated);
+  EXPECT_FALSE(programs.attempts.empty());
   suffers("crash", 5s, 1s);
   EXPECT_EQ(stall_in(outcome), "nobody got the lock after a fault");
   holds(9s, 10s);
@@ -81,7 +78,7 @@ TEST_F(ReportedLock, MustBeHeldAfterAFaultIfItIsHeldAgainWithoutOne) {
 
 TEST_F(ReportedLock, MayStayWithItsLeader) {
   holds(1s, std::nullopt);
-  EXPECT_EQ(learned_turns(), turns::kept);
+  EXPECT_EQ(learned_turns(), LockTurns::kept);
   suffers("connection-reset", 5s, 0s);
   EXPECT_EQ(stall_in(outcome), "");
 }
@@ -89,12 +86,12 @@ TEST_F(ReportedLock, MayStayWithItsLeader) {
 TEST_F(ReportedLock, ThatIsHeldOnceHasNoWaitersAndPassesOnlyIfThatIsDeclared) {
   holds(1s, 2s);
   tries("app-2", 9s);
-  EXPECT_EQ(learned_turns(), turns::unknown);
-  EXPECT_FALSE(has_learned_attempts(settings));
+  EXPECT_EQ(learned_turns(), LockTurns::unknown);
+  EXPECT_TRUE(programs.attempts.empty());
   suffers("crash", 5s, 1s);
   EXPECT_NE(stall_in(outcome), "");
-  settings.put(turns_setting, std::string(turns::once));
-  EXPECT_EQ(learned_turns(), turns::once);
+  programs.turns = LockTurns::once;
+  EXPECT_EQ(learned_turns(), LockTurns::once);
   EXPECT_EQ(stall_in(outcome), "");
 }
 
@@ -102,7 +99,7 @@ TEST_F(ReportedLock, GetsTimeForTheScheduleOfItsClients) {
   holds(1s, 2s);
   holds(61s, 62s);
   learned_turns();
-  EXPECT_EQ(settings.duration(period_setting), 59s);
+  EXPECT_EQ(programs.period, 59s);
 }
 
 TEST_F(ReportedLock, IsNotCalledStuckIfItsWorkAlsoEndsWithoutFaults) {

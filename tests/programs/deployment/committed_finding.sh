@@ -31,7 +31,7 @@ as_other_user() {
 lockstep new example first
 cd first
 expect 1 '^BUG' lockstep test --quick
-test "$(grep -o 'request [0-9]* of load' lockstep-findings/*/scenario.toml | wc -l)" = 2
+test "$(grep -o 'request = [0-9]*, load' lockstep-findings/*/scenario.toml | wc -l)" = 2
 git init -q
 git add .
 git -c user.name=Test -c user.email=test@example.org commit -qm 'Keep the finding'

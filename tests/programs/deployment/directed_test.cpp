@@ -45,57 +45,38 @@ def sql(text): rows = db.cursor(); rows.execute(text); return rows
   const std::string requests =
       "ready.port = 8000\n[[load]]\npost = \"/{n}\"\ninterval = \"500ms\"\n";
   const std::string counted = "[[invariant]]\nredis = \"GET sum\"\nat_least = \"{succeeded}\"\n";
-  const std::string first = "request 1 of load 1 from sender 1 to app-1\n";
-  const std::string second = "request 2 of load 1 from sender 2 to app-2\n";
+  /// A scenario file beside the application, with these lines in [order].
+  std::string ordered(const std::string& lines) const {
+    return file("app/order.toml",
+                "lock = 'deployment'\nclients = 2\nduration = '10s'\n"
+                "programs.file = 'lockstep.toml'\n[order]\n" +
+                    lines);
+  }
+  static std::string race_before(const std::string& request) {
+    return "units = [{ " + first + ", stops_before = { program = 'app', sends = '" + request +
+           "', to = 'cache-1' } }, { " + second + ", meanwhile = true }]";
+  }
+
+  static inline const std::string first = "request = 1, load = 1, sender = 1, node = 'app-1'";
+  static inline const std::string second = "request = 2, load = 1, sender = 2, node = 'app-2'";
 };
 
-TEST(OrderText, IsReadBackUnchanged) {
-  const Order order{{"worker sends LPOP jobs to cache-1"},
-                    {{"app-1", 7, 2, 3, 4}, {"worker"}, {"app-2", 8, 1, 1}, {"worker"}},
-                    1,
-                    {"worker sends COMMIT to db-1", 2},
-                    1,
-                    1500ms,
-                    1s,
-                    1000};
-  EXPECT_TRUE(parse_order(order_text(order)).value() == order);
-  const Order race{
-      .units = {{"app-1", 1, 1, 1, 0, 1}, {"app-1", 1, 1, 1, 0, 2}, {"app-2", 1, 1, 1, 0, 2, true}},
-      .stopped = 1,
-      .stop = {"app sends INSERT to db-1", 1, true},
-      .rivals = 1,
-      .rival_stop = {"app sends COMMIT to db-1", 2},
-      .compared_from = 1,
-      .late_work = 70ms,
-      .delay = 3s,
-      .counters = {"0/next id"}};
-  EXPECT_TRUE(parse_order(order_text(race)).value() == race);
-}
-
-TEST(OrderText, AnErrorQuotesTheLineThatIsOutOfPlace) {
-  for (const char* line : {"stops before x", "meanwhile job of a", "job of a b",
-                           "request 0 of load 1", "each unit waits long"})
-    EXPECT_THAT(parse_order(line).error().text, HasSubstr(line));
-}
-
 TEST_F(DirectedRuns, AnOrderDecidesTheResultAndReplays) {
-  const std::string target = app("def handle(n): add('sum')", counted);
-  EXPECT_THAT(said_by({"run", target, "--set", "order=" + first + second}), StartsWith("PASS"));
-  const std::string race =
-      "order=" + first + "stops before app sends SET sum to cache-1\nmeanwhile " + second;
-  EXPECT_THAT(said_by({"run", target, "--set", race, "-o", path("out")}),
+  app("def handle(n): add('sum')", counted);
+  EXPECT_THAT(said_by({"run", ordered("units = [{" + first + "}, {" + second + "}]")}),
+              StartsWith("PASS"));
+  EXPECT_THAT(said_by({"run", ordered(race_before("SET sum")), "-o", path("out")}),
               AllOf(StartsWith("FAIL"), HasSubstr("Lost update")));
   EXPECT_THAT(said_by({"replay", path("out")}), StartsWith("reproduced"));
 }
 
 TEST_F(DirectedRuns, AnOrderThatIsNotFollowedCannotPass) {
-  const std::string target = app("def handle(n): add('sum')", counted);
-  EXPECT_THAT(said_by({"run", target, "--set", "order=request 1 of load 2 from sender 1 to app-1"}),
+  app("def handle(n): add('sum')", counted);
+  EXPECT_THAT(said_by({"run", ordered("units = [{request=1, load=2, sender=1, node='app-1'}]")}),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("load that does not exist")));
-  EXPECT_THAT(said_by({"run", target, "--set", "order=" + first + "each unit waits 5m"}),
+  EXPECT_THAT(said_by({"run", ordered("gap = '5m'\nunits = [{" + first + "}]")}),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("before its order")));
-  EXPECT_THAT(said_by({"run", target, "--set",
-                       "order=" + first + "stops before app sends DEL\nmeanwhile " + second}),
+  EXPECT_THAT(said_by({"run", ordered(race_before("DEL"))}),
               AllOf(StartsWith("UNKNOWN"), HasSubstr("app sends SET sum to cache-1")));
 }
 
@@ -186,7 +167,8 @@ def handle(n):
   sql('INSERT INTO log VALUES (1)'); sql('DELETE FROM log'))py");
   Scenario scenario = deployment::scenario_of({content(target), path("app")}, "app");
   fill_defaults(scenario);
-  const Outcome outcome = run(with_order(scenario, parse_order(first + second).value()));
+  const Outcome outcome =
+      run(with_order(scenario, {.units = {{"app-1", 1, 1, 1}, {"app-2", 2, 1, 2}}}));
   const std::vector<DataDifference> changes = directed::differences_between(
       {}, directed::DataFilter({"responses"}).changes_in(directed::unit_log_of(outcome).data));
   ASSERT_EQ(changes.size(), 1U) << outcome.gave_up << directed::unit_log_of(outcome).data_error;

@@ -23,16 +23,15 @@ until curl -sf -m 2 http://db-2:8001/key | grep kept; do sleep 1; done
 echo '{"releases": "job"}'
 END
 cat >scenario.toml <<'END'
-schema_version = 1
+schema_version = 2
 lock = "deployment"
-workload = "deployment"
 clients = 1
 duration = "20s"
-lock_settings.directory = "."
-lock_settings.definition = '''
+programs.directory = "."
+
+[definition]
 services.db = { replicas = 3, command = "sh server.sh", ready.port = 8001 }
 app.command = "sh client.sh"
-'''
 
 [[faults]]
 kind = "power-loss"

@@ -13,6 +13,7 @@
 #include "programs/deployment/text.hpp"
 #include "programs/workers/entered_mask.hpp"
 #include "tests/programs/deployment/har_entries.hpp"
+#include "tests/programs/deployment/saved_requests.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -51,12 +52,12 @@ class SealedVisit : public testing::Test {
  protected:
   void TearDown() override { std::filesystem::remove(file_); }
 
-  /// `text` is that of the setting `recorded`.
+  /// `text` is that of a scenario.
   Deployment loaded(const std::string& text = "") const {
     Deployment deployment{.directory = "/",
                           .programs = {{.name = "app", .ready = {.port = 8000}}},
                           .loads = {{.group = "app", .source = RecordingSource{file_}}}};
-    EXPECT_TRUE(add_recorded_loads(text, deployment));
+    EXPECT_TRUE(add_recorded_loads(text.empty() ? SharedLoads() : loads_in(text), deployment));
     return deployment;
   }
   Deployment record(const std::vector<nlohmann::json>& entries) const {
@@ -64,11 +65,11 @@ class SealedVisit : public testing::Test {
     return loaded();
   }
   static std::string sealed_text_of(const Deployment& visit) {
-    return recorded_text(sealed({recorded_requests_of(visit)}, visit));
+    return saved_text(sealed({recorded_requests_of(visit)}, visit));
   }
   /// Compares them as a scenario has them.
   static void expect_requests(const Deployment& deployment, const RecordedRequests& requests) {
-    EXPECT_EQ(recorded_text({recorded_requests_of(deployment)}), recorded_text({requests}));
+    EXPECT_EQ(saved_text({recorded_requests_of(deployment)}), saved_text({requests}));
   }
 
   const std::string file_ = testing::TempDir() + "sealed-" + std::to_string(::getpid()) + ".har";
@@ -95,7 +96,7 @@ TEST_F(SealedVisit, KeepsRoutesNamesAndSmallNumbers) {
   const std::string text = sealed_text_of(record(
       {har_post("/shops/7/orders?page=2&q=a+b", "application/json",
                 R"({"items": [{"sku": "apple", "count": 3, "price": 19.99}], "gift": true})")}));
-  const RecordedRequest request = parse_recorded(text)->requests.at(0);
+  const RecordedRequest request = loads_in(text)->requests.at(0);
   EXPECT_EQ(request.target, "/shops/7/orders?page=2&q={entered:HAR_ORDERS_Q|form}");
   EXPECT_EQ(request.body, R"({"items": [{"sku": "{entered:HAR_ORDERS_SKU|json}", )"
                           R"("count": 3, "price": 19.99}], "gift": true})");
@@ -107,7 +108,7 @@ TEST_F(SealedVisit, HidesAVariantAndWhatTheApplicationHasRepeated) {
   requests[0].body += "b";
   requests[0].changes = {"tried:geheim"};
   requests[0].links = {{0, "after:1:narrow:geheim,csrf="}};
-  const std::string text = recorded_text(sealed({requests}, visit));
+  const std::string text = saved_text(sealed({requests}, visit));
   EXPECT_THAT(text, Not(HasSubstr("geheim")));
   expect_requests(loaded(text), requests);
   EXPECT_EQ(loaded(text).entered_mask->in_text("geheimb"), "hiddenAWortVaried");
@@ -121,7 +122,7 @@ TEST_F(SealedVisit, ADocumentWithOtherKeysShowsOnlyThoseKeys) {
   for (const char* word : {"Geheim12", "Geheim12b"}) {
     RecordedRequests requests = recorded_requests_of(visit);
     requests[0].body = document("88888888", word);
-    const std::string text = recorded_text(sealed({requests}, visit));
+    const std::string text = saved_text(sealed({requests}, visit));
     EXPECT_THAT(text, testing::AllOf(HasSubstr("88888888"), Not(HasSubstr("eheim"))));
     expect_requests(loaded(text), requests);
     EXPECT_THAT(loaded(text).entered_mask->in_text(word + std::string("!xy")),
@@ -139,12 +140,11 @@ TEST_F(SealedVisit, TakesItsValuesFromANewRecordingAndNamesThoseThatItLacks) {
   EXPECT_THAT(saved.missing_values, ElementsAre("HAR_TAGS_TAG"));
 }
 
-TEST_F(SealedVisit, ATextOfTheFirstVersionStillGetsItsPassword) {
+TEST_F(SealedVisit, RequestsThatAreNotSealedStillGetTheirPassword) {
   const RecordedRequests requests =
       recorded_requests_of(record({har_post("/login", type_of_form, "user=ann&password=8492")}));
   ASSERT_EQ(requests.at(0).body, "user=ann&password={hidden:HAR_PASSWORD}");
-  const std::string text = recorded_text({requests});
-  ASSERT_THAT(text, testing::StartsWith(R"({"version":1,)"));
+  const std::string text = saved_text({requests});
   EXPECT_EQ(loaded(text).hidden_values, (Variables{{"hidden:HAR_PASSWORD", "8492"}}));
 }
 

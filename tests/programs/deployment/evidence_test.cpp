@@ -165,8 +165,9 @@ TEST_F(StatusEvidence, SLOW_AKeyIsNamedAndItsFindingCopiesNothingFromTheProject)
           "env = { COUNTER_KEY = \"tickets:sold\", UNSUSPECTED = \"HUSH\" }\n");
   EXPECT_THAT(said_by({"test", project, "--quick", "--findings", path("app/found")}),
               AllOf(StartsWith("BUG"), HasSubstr("GET tickets:sold is 1")));
-  EXPECT_THAT(content(path("app/found/data-damage/scenario.toml")),
-              AllOf(HasSubstr("{file}"), Not(HasSubstr("HUSH"))));
+  EXPECT_THAT(
+      content(path("app/found/data-damage/scenario.toml")),
+      AllOf(HasSubstr("lockstep.toml"), Not(HasSubstr("[definition")), Not(HasSubstr("HUSH"))));
   EXPECT_THAT(said_by({"test", path("app/found/data-damage")}), StartsWith("BUG"));
 }
 

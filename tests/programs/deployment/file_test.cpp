@@ -119,10 +119,10 @@ TEST(DeploymentFile, IsReadAgainOnlyIfAFileThatItNamesHasChanged) {
 }
 
 FileResult<std::shared_ptr<const Deployment>> load_worker(const std::string& service) {
-  Settings settings;
-  settings.put("command", std::string("./worker.py"));
-  settings.put("service", service);
-  return deployment_of(settings);
+  Scenario scenario;
+  scenario.lock = worker_lock;
+  scenario.programs = {.command = "./worker.py", .services = {service}};
+  return deployment_of(scenario);
 }
 
 TEST(WorkerDeployment, HasOneProgramAndAtMostOneService) {

@@ -1,5 +1,5 @@
 // The waits of replicas that print no `wants` lines.
-#include "core/rival_settings.hpp"
+#include "core/scenario.hpp"
 #include "harness/run.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
@@ -36,9 +36,9 @@ app = { command = "/usr/bin/python3 -S main.py", replicas = 2 }
                                               path("app")};
     Scenario scenario =
         deployment::scenario_of(*deployment::load_deployment(source).value(), source, "test");
-    scenario.lock_settings.put(attempts_setting, std::string(" job"));
+    scenario.programs.attempts["job"] = {};
     // This keeps the run going until the restarted replica has had time to ask for the lock.
-    scenario.lock_settings.put(turns_setting, std::string(turns::repeated));
+    scenario.programs.turns = LockTurns::repeated;
     scenario.faults = {{.kind = "crash", .targets = {"app-2"}, .when = {.at = WorldTime(2500ms)}}};
     fill_defaults(scenario);
     const Outcome outcome = run(scenario);

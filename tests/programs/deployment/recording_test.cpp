@@ -14,6 +14,7 @@
 #include "programs/deployment/recorded/suite_watch.hpp"
 #include "programs/deployment/text.hpp"
 #include "tests/programs/deployment/har_entries.hpp"
+#include "tests/programs/deployment/saved_requests.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -37,7 +38,8 @@ Exchange exchange(const std::string& line, const std::string& response = "",
 }
 
 /// The link's value in the response of another run.
-std::string value_of(const Link& link, const std::string& body, const Variables& headers = {}) {
+std::string value_of(const ResponseLink& link, const std::string& body,
+                     const Variables& headers = {}) {
   return HttpSelector::parse(link.selector)
       ->find_in({.status = 200, .headers = headers, .body = body})
       .value_or("none");
@@ -51,8 +53,9 @@ TEST(Linking, AShortIdIsLinkedToTheThingThatItsNameMeans) {
   EXPECT_EQ(requests[3].target, "/feeds/{link.1}");
   EXPECT_EQ(requests[3].body,
             R"({"category": {"id": {link.2}}, "count": 5, "userIds": [{link.3}]})");
-  EXPECT_THAT(requests[3].links, ElementsAre(Link{2, "json:feed_id", "5"}, Link{1, "json:id", "5"},
-                                             Link{3, "json:id", "5"}));
+  EXPECT_THAT(requests[3].links,
+              ElementsAre(ResponseLink{2, "json:feed_id", "5"}, ResponseLink{1, "json:id", "5"},
+                          ResponseLink{3, "json:id", "5"}));
 }
 
 TEST(Linking, AnIdOfThePreparedDataIsNotLinkedToAnEqualNumber) {
@@ -77,7 +80,7 @@ TEST(Linking, AfterAResetAnIdBelongsToTheLatestObject) {
   const Exchange creation = exchange("POST /notes {}", R"({"data": {"id": 1}})");
   const RecordedRequests requests = linked_requests(
       {creation, creation, exchange("GET /notes", R"([{"id": 1}])"), exchange("DELETE /notes/1")});
-  EXPECT_THAT(requests[3].links, ElementsAre(Link{2, "json:data.id", "1"}));
+  EXPECT_THAT(requests[3].links, ElementsAre(ResponseLink{2, "json:data.id", "1"}));
 }
 
 TEST(Linking, AValueThatTheClientChoseStaysAsItIs) {
@@ -96,7 +99,7 @@ TEST(Linking, ATokenIsFoundAgainInAFormAScriptAHeaderAndARedirect) {
        exchange("GET /go", "", {}, {{"location", "https://client.example/back?code=Code-5678"}}),
        exchange("PUT /x csrf=a1%2Bb2%2Fc3d4%3D%3D&code=Code-5678", "",
                 {form_type[0], {"authorization", "Bearer Script1234"}, {"if-match", "\"3\""}})});
-  const std::vector<Link>& links = requests[2].links;
+  const std::vector<ResponseLink>& links = requests[2].links;
   ASSERT_EQ(links.size(), 4U);
   EXPECT_EQ(requests[2].body, "csrf={link.3}&code={link.4}");
   EXPECT_EQ(value_of(links[0], page("longer than before", "new")), "new");
@@ -121,7 +124,7 @@ TEST(Linking, RequestsWithTheSameCookiesBelongToOneVisitor) {
   EXPECT_EQ(requests[2].visitor, requests[0].visitor);
   EXPECT_NE(requests[2].visitor, requests[1].visitor);
   EXPECT_EQ(requests[2].headers, (Variables{{"x-xsrf", "{link.1}"}, {"cookie", "theme=dark"}}));
-  EXPECT_THAT(requests[2].links, ElementsAre(Link{0, "s"}));
+  EXPECT_THAT(requests[2].links, ElementsAre(ResponseLink{0, "s"}));
 }
 
 TEST(Linking, AVisitWithoutCookiesAndPagesStillGetsItsFormsToken) {
@@ -150,23 +153,13 @@ TEST(RecordedText, HasNoSecretOfAVisitInAnyEncoding) {
                  {"referer", "http://localhost/reset/0123456789abcdef0123?api_key=Key4711Key"}})});
   const Variables secrets = secrets_of_visit(requests);
   hide_known_secrets(requests, secrets);
-  const std::string text = recorded_text({requests});
+  const std::string text = saved_text({requests});
   for (const char* secret :
        {"Key4711", "p%40ss", "OldSession", "letters", "0123456789abcdef", "9876", "hunter"})
     EXPECT_THAT(text, Not(HasSubstr(secret)));
   EXPECT_EQ(requests[0].body, "user=ann&password={hidden:HAR_PASSWORD}");
   EXPECT_EQ(*value_in(secrets, "HAR_PASSWORD"), "p@ss word");
   EXPECT_EQ(hidden_names_in(requests).size(), secrets.size());
-}
-
-TEST(RecordedText, KeepsABinaryBodyAndRefusesDamagedLines) {
-  RecordedRequests requests = renumbered(linked_requests({exchange("PUT /file \xff\xfe\n")}), 2);
-  requests[0].recording = 1;
-  const std::string text = recorded_text({requests, true});
-  EXPECT_EQ(parse_recorded(text)->requests, requests);
-  EXPECT_THAT(parse_recorded(text.substr(0, text.size() - 9)).error().text, HasSubstr("line 2"));
-  requests[0].needs = {7};
-  EXPECT_FALSE(parse_recorded(recorded_text({requests})));
 }
 
 TEST(SharedObjects, TheRequestOfAnotherTestGetsTheFirstTestsUserAndObject) {

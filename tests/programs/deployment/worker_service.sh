@@ -22,4 +22,3 @@ echo '{"releases": "job"}'
 END
 chmod +x worker
 "$lockstep" run ./worker -c 1 --duration 10s --service "$service"
-"$lockstep" run ./worker -c 1 --duration 10s --set "service=$service"

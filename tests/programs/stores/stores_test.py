@@ -92,7 +92,7 @@ class Case(unittest.TestCase):
             finding = self.result(project, "sql-error", "bug")["findings"][0]
             saved = (self.directory / "lockstep-findings/data-damage/scenario.toml").read_text()
             return (re.search("Interrupted job.*", finding["cause"])[0], finding["fix"]["text"],
-                    re.search("point: .*", saved)[0])
+                    re.search("point = .*", saved)[0])
         self.assertEqual(summary(plain), summary(encrypted))
 
 

@@ -1,4 +1,5 @@
 #include "programs/workers/command.hpp"
+#include "formats/text/split_command.hpp"
 
 #include <gmock/gmock.h>
 

@@ -19,7 +19,7 @@ class ProgramDiagnosis : public Workers {
   void SetUp() override {
     Workers::SetUp();
     scenario.duration = 20s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
   }
 
   void diagnose(const std::string& property, const std::string& script) {
@@ -102,7 +102,7 @@ TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseInALaterHold) {
 }
 
 TEST_F(ProgramDiagnosis, BlamesTheExpiryOfALeadersLeaseOnARealServer) {
-  scenario.lock_settings.put("service", std::string("redis-server --protected-mode no"));
+  scenario.programs.services = {"redis-server --protected-mode no"};
   add_fault("pause", "client-1", 2s, 5s);
   diagnose("no-lost-update", leader);
   EXPECT_EQ(diagnosis.mechanism, "expired") << diagnosis.cause;
@@ -155,7 +155,7 @@ while True:
 }
 
 TEST_F(ProgramDiagnosis, ShowsThatALockFileWasDeletedWhileItWasInUse) {
-  scenario.lock_settings.put("service", std::string("none"));
+  scenario.programs.services = {"none"};
   diagnose("no-lost-update", R"(
 import fcntl
 os.chdir("/dev/shm/shared")
@@ -170,7 +170,7 @@ work()
 }
 
 TEST_F(ProgramDiagnosis, ShowsTheFileErrorThatAClientIgnored) {
-  scenario.lock_settings.put("service", std::string("none"));
+  scenario.programs.services = {"none"};
   diagnose("no-lost-update", R"(
 time.sleep(0 if me == "client-1" else 0.5)
 try:
@@ -205,7 +205,7 @@ work(6)
 }
 
 TEST_F(ProgramDiagnosis, QuotesTheErrorWithWhichTheWaitingClientsKeepFailing) {
-  scenario.lock_settings.put("service", std::string("none"));
+  scenario.programs.services = {"none"};
   diagnose("deadlock-freedom", R"(
 if me == "client-1":
     work(0.01)
@@ -245,7 +245,7 @@ while True:
 )";
 
 TEST_F(ProgramDiagnosis, SaysThatAClientWaitsForAReplyThatAPowerLossHasTaken) {
-  scenario.lock_settings.put("all_waiters", true);
+  scenario.programs.checks_all_waiters = true;
   add_fault("power-loss", "redis-1", 1s, 500ms);
   diagnose("deadlock-freedom", std::string("WAIT = 3") + waits_for_a_message);
   EXPECT_EQ(diagnosis.mechanism, "lost-request");
@@ -253,7 +253,7 @@ TEST_F(ProgramDiagnosis, SaysThatAClientWaitsForAReplyThatAPowerLossHasTaken) {
 }
 
 TEST_F(ProgramDiagnosis, DoesNotCallARequestLostWhileItsServerIsUp) {
-  scenario.lock_settings.put("all_waiters", true);
+  scenario.programs.checks_all_waiters = true;
   diagnose("deadlock-freedom", std::string("WAIT = 0") + waits_for_a_message);
   EXPECT_NE(diagnosis.mechanism, "lost-request");
 }

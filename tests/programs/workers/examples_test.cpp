@@ -55,7 +55,7 @@ class Examples : public Workers, public testing::WithParamInterface<Example> {
       GTEST_SKIP() << "needs " << GetParam().needs;
     }
     scenario.clients = 3;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
     scenario.duration = 20s;
   }
   Outcome run_it() {

@@ -20,7 +20,7 @@ ProgramError fatal_error(const Outcome& outcome) {
 
 TEST_F(Workers, AServerThatDiesMakesPassesUnknown) {
   scenario.clients = 1;
-  scenario.lock_settings.put("service", std::string("sh -c 'echo panic: no disk; exit 2'"));
+  scenario.programs.services = {"sh -c 'echo panic: no disk; exit 2'"};
   const Outcome outcome = run_script(R"(
 echo '{"holds": "job"}'; sleep 1; echo '{"releases": "job"}'
 )");
@@ -30,7 +30,7 @@ echo '{"holds": "job"}'; sleep 1; echo '{"releases": "job"}'
 }
 
 TEST_F(Workers, AServerThatDiesDoesNotHideAViolation) {
-  scenario.lock_settings.put("service", std::string("sh -c 'echo panic: no disk; exit 2'"));
+  scenario.programs.services = {"sh -c 'echo panic: no disk; exit 2'"};
   const Outcome outcome = run_script(R"(
 echo '{"holds": "job"}'; sleep 1; echo '{"releases": "job"}'
 )");

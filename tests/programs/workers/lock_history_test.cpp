@@ -20,7 +20,7 @@ class HistoryOfALock : public Workers {
   void SetUp() override {
     Workers::SetUp();
     scenario.duration = 20s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
   }
 
   void diagnose(const std::string& property, const std::string& script) {
@@ -31,8 +31,7 @@ class HistoryOfALock : public Workers {
     if (wants_lines) find_source_lines(outcome);
     diagnosis = diagnose(outcome).value_or(Diagnosis());
     EXPECT_EQ(diagnosis.property, property);
-    for (const StoryStep& step : diagnosis.evidence)
-      evidence.push_back(step.who + " " + step.text);
+    for (const StoryStep& step : diagnosis.evidence) evidence.push_back(step.who + " " + step.text);
   }
 
   /// Writes an installed package, and returns the line that imports it.
@@ -135,7 +134,7 @@ say("releases")
 
 TEST_F(HistoryOfALock, ShowsWhatEachPeerHadReceivedBeforeItsHold) {
   scenario.clients = 3;
-  scenario.lock_settings.put("service", std::string("none"));
+  scenario.programs.services = {"none"};
   diagnose("belief-exclusion", R"(
 wire = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 wire.bind(("", 7000))
@@ -202,8 +201,7 @@ while True:
 )");
   EXPECT_EQ(diagnosis.mechanism, "stopped-asking");
   std::vector<std::string> places;
-  for (const CodeExcerpt& one : code_excerpts(diagnosis))
-    places.push_back(place_of(one.line));
+  for (const CodeExcerpt& one : code_excerpts(diagnosis)) places.push_back(place_of(one.line));
   EXPECT_THAT(places, Contains("mutex.py:4, in take_connection"));
 }
 

@@ -7,7 +7,7 @@ namespace lockstep {
 namespace {
 
 TEST_F(Workers, AHoldOutlastsTheDeletionOfItsKey) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 acquire("job")
 say("holds")
@@ -19,7 +19,7 @@ say("releases")
 }
 
 TEST_F(Workers, ALocksKeyIsFoundByBehaviorWhateverItsName) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 acquire("k", "PX", 1000)
 redis("SET", "status:job", me)
@@ -34,7 +34,7 @@ say("releases")
 }
 
 TEST_F(Workers, ACounterOfFencingTokensIsNotTheLock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 for _ in range(2):
     acquire("mutex")
@@ -49,7 +49,7 @@ for _ in range(2):
 }
 
 TEST_F(Workers, TheServiceIsNotTestedIfTwoKeysFitALock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 acquire("job")
 acquire("other")
@@ -63,7 +63,7 @@ redis("DEL", "other")
 }
 
 TEST_F(Workers, TheKeysOfNestedLocksAreBothFound) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 acquire("a")
 say("holds", "outer")

@@ -16,7 +16,7 @@ class ProgramUnderFault : public Workers {
   std::vector<std::string> lines_of(const Fault& fault, const std::string& script) {
     scenario.clients = 1;
     scenario.duration = 20s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
     scenario.faults = {fault};
     const Outcome first = run_python(R"(
 import signal
@@ -184,7 +184,7 @@ TEST_F(ProgramUnderFault, FaultsOfALockServerAreRejectedWithoutOne) {
   for (const char* kind : {"connection-reset", "redis-error", "release-race"}) {
     EXPECT_NE(harmless_to(scenario, kind), "") << kind;
   }
-  scenario.lock_settings.put("service", std::string("redis-server --port 6379"));
+  scenario.programs.services = {"redis-server --port 6379"};
   EXPECT_NE(harmless_to(scenario, "redis-error"), "");
   EXPECT_EQ(harmless_to(scenario, "connection-reset"), "");
 }

@@ -103,7 +103,7 @@ TEST_F(Workers, OtherOutputAppearsInTheTrace) {
   scenario.clients = 1;
   const std::string file = own_file();
   std::ofstream(file) << "echo 'begins'; echo '{\"holds\": \"a\"}'; echo 'is unwell' >&2";
-  scenario.lock_settings.put("command", "sh " + file);
+  scenario.programs.command = "sh " + file;
   fill_defaults(scenario);
   const Outcome outcome = run(scenario, {.trace = true});
   std::string notes;

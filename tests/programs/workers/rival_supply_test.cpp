@@ -1,8 +1,7 @@
 #include "programs/workers/rival_supply.hpp"
+#include "core/scenario.hpp"
 
 #include <gmock/gmock.h>
-
-#include "core/rival_settings.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -11,7 +10,7 @@ class EndedProgram : public testing::Test {
  protected:
   EndedProgram() {
     scenario.lock_settings.put("lease", Duration(10s));
-    scenario.lock_settings.put(rival_interval_setting, Duration(5s));
+    scenario.programs.rival_interval = Duration(5s);
     record.beliefs = {{.lock = "job", .owner = {}, .from = WorldTime(500ms)}};
   }
 
@@ -42,11 +41,11 @@ TEST_F(EndedProgram, StartsWhenALongPauseBeginsAfterTheLeaseAndBeforeTheHolderGo
 
 TEST_F(EndedProgram, StartsAfterTheFaultsOnlyIfTheLockMustBeHeldAgain) {
   record.healed_at = WorldTime(20s);
-  scenario.lock_settings.put(turns_setting, std::string(turns::repeated));
+  scenario.programs.turns = LockTurns::repeated;
   EXPECT_FALSE(RivalSupply(scenario, record).is_open());
   record.faults = {{0, "crash", {"app-1"}, "", WorldTime(1s), WorldTime(2s)}};
   EXPECT_TRUE(RivalSupply(scenario, record).is_open());
-  scenario.lock_settings.put(turns_setting, std::string(turns::once));
+  scenario.programs.turns = LockTurns::once;
   EXPECT_FALSE(RivalSupply(scenario, record).is_open());
 }
 

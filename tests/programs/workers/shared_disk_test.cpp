@@ -14,7 +14,7 @@ class SharedDiskErrors : public Workers {
  protected:
   void break_disk(std::string_view detail, Trigger when, Duration lasts) {
     scenario.duration = 10s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
     scenario.faults = {{.kind = "disk-error",
                         .targets = {"client-1"},
                         .when = std::move(when),
@@ -67,7 +67,7 @@ TEST_F(SharedDiskErrors, EachVariantFailsOnlyItsOwnCallsAndOnlyWhileItLasts) {
 TEST_F(SharedDiskErrors, AFullDiskOfTheNodeMeetsNoSharedFileAndIsNotListedAsTested) {
   scenario.clients = 1;
   break_disk("full", {}, 5s);
-  scenario.lock_settings.put("service", std::string("none"));
+  scenario.programs.services = {"none"};
   const Outcome outcome = run_script(R"(
 echo 1 > /dev/shm/shared/job.lock
 echo '{"holds": "job"}'

@@ -13,7 +13,7 @@ using testing::HasSubstr;
 class ProgramsOnRedis : public Workers {
  protected:
   Outcome run_on(const std::string& service, const std::string& script) {
-    scenario.lock_settings.put("service", service);
+    scenario.programs.services = {service};
     return run_script(R"sh(
 r() { redis-cli -h redis "$@"; }
 acquire() { until [ "$(r "$@" SET job "$LOCKSTEP_NODE" NX PX 3000)" = OK ]; do sleep 0.5; done; }

@@ -19,7 +19,7 @@ class Starving : public Workers {
  protected:
   Verdict progress_of(const std::string& code) {
     scenario.duration = 6s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
     return verdict(run_python(code), "deadlock-freedom");
   }
 };
@@ -34,7 +34,7 @@ TEST_F(Starving, AClientThatWaitsForeverFailsAlthoughAnotherMakesProgress) {
 TEST_F(Starving, AnUnluckyClientGetsTheLockOnceItsRivalIsStopped) {
   const Outcome outcome = [this] {
     scenario.duration = 6s;
-    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.programs.services = {"redis"};
     return run_python(std::string(greedy_client) +
                       R"(acquire("job"); say("holds"); time.sleep(9))");
   }();

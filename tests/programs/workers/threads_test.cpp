@@ -179,7 +179,7 @@ put(count + 1)
 }
 
 TEST_F(Workers, ThreadsWithALockEachDoNotInterleave) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 def add(name):
     for _ in range(4):

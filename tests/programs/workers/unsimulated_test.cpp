@@ -22,7 +22,7 @@ redis("DEL", "k")
 }
 
 TEST_F(Workers, ComputingPastTheLeaseIsInconclusive) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(R"(
 def acquire(key, *ttl):
     while redis("SET", key, me, "NX", *ttl) != "+OK":
@@ -33,7 +33,7 @@ def acquire(key, *ttl):
 }
 
 TEST_F(Workers, SLOW_ComputingWithinTheLeasePasses) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   const Outcome outcome = run_python(computes_under_lease(3'600'000));
   EXPECT_EQ(result(outcome, "belief-exclusion"), "pass");
   EXPECT_EQ(outcome.gave_up, "");
@@ -64,7 +64,7 @@ TEST_F(Workers, ClocksBeginAtTheStartDate) {
   scenario.clients = 1;
   const std::string script = "say('holds', time.strftime('%F %R', time.gmtime()))";
   EXPECT_EQ(run_python(script).record.beliefs.at(0).lock, "2023-11-14 22:13");
-  scenario.lock_settings.put("start_date", std::string("2031-02-03 06:30+02:00"));
+  scenario.programs.start_date = std::string("2031-02-03 06:30+02:00");
   EXPECT_EQ(run_python(script).record.beliefs.at(0).lock, "2031-02-03 04:30");
 }
 

@@ -7,7 +7,7 @@ namespace lockstep {
 namespace {
 
 TEST_F(Workers, PollingALockThatIsNeverReleasedIsAPossibleDeadlock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   scenario.clients = 1;
   const Outcome outcome = run_python(R"(
@@ -21,7 +21,7 @@ while True:
 }
 
 TEST_F(Workers, TakingTwoLocksInOppositeOrdersIsAPossibleDeadlock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 for lock in "ab" if me == "client-1" else "ba":
@@ -34,7 +34,7 @@ for lock in "ab" if me == "client-1" else "ba":
 
 TEST_F(Workers, SLOW_ADeadlockIsFoundWhileAnotherLockIsInUse) {
   LOCKSTEP_NEEDS_A_DISK();
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   scenario.clients = 3;
   const std::string program = R"(
@@ -63,7 +63,7 @@ def acquire(lock): fcntl.flock(os.open("/dev/shm/shared/" + lock, os.O_CREAT), f
 }
 
 TEST_F(Workers, ALeakedLockFailsWhileAnotherLockIsInUse) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 if me == "client-1": acquire(me)
@@ -81,7 +81,7 @@ while True:
 }
 
 TEST_F(Workers, AStandbyIsNotAccusedWhileOtherLocksAreInUse) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 say("wants", "leader")
@@ -96,7 +96,7 @@ while True:
 }
 
 TEST_F(Workers, WaitingForAWakeUpThatNeverComesIsAPossibleDeadlock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 while redis("SETNX", "k", me) != ":1":
@@ -108,7 +108,7 @@ say("releases")
 }
 
 TEST_F(Workers, PollingALockInAnotherDatabaseIsAPossibleDeadlock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 wire = socket.create_connection(("redis", 6379))
@@ -159,7 +159,7 @@ while True:
         wire.send(reply)
     reply = b"no"
 )";
-  scenario.lock_settings.put("service", "/usr/bin/python3 " + server);
+  scenario.programs.services = {"/usr/bin/python3 " + server};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 time.sleep(1)
@@ -183,7 +183,7 @@ time.sleep(999)
 }
 
 TEST_F(Workers, AnIdleProgramIsNotADeadlockEvenIfItUsesRedis) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 acquire("k")
@@ -199,7 +199,7 @@ while True:
 }
 
 TEST_F(Workers, StandbysOfALeaderThatRenewsAreNotADeadlock) {
-  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.programs.services = {"redis"};
   scenario.duration = 5s;
   const Outcome outcome = run_python(R"(
 acquire("k")

@@ -26,7 +26,7 @@ class Workers : public testing::Test {
     LOCKSTEP_NEEDS_PROGRAMS();
     scenario.lock = scenario.workload = worker_lock;
     scenario.clients = 2;
-    scenario.lock_settings.put("service", std::string("none"));
+    scenario.programs.services = {"none"};
   }
 
   Outcome run_script(const std::string& text) {
@@ -77,7 +77,7 @@ def in_threads(work, *arguments):
     return directory + "/script";
   }
   Outcome run_program(const std::string& command) {
-    scenario.lock_settings.put("command", command);
+    scenario.programs.command = command;
     fill_defaults(scenario);
     return run(scenario);
   }

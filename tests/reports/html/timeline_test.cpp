@@ -256,20 +256,15 @@ TEST(Timeline, IsNamedAfterTheProgramTheClusterOrTheApplication) {
   const auto title = [&] {
     return all_between(find_report("timeline")->write(outcome), "<title>", "</title>").at(0);
   };
-  const auto set = [&](const char* name, const std::string& value) {
-    outcome.scenario.lock_settings.put(name, value);
-  };
+  ProgramRun& programs = outcome.scenario.programs;
   outcome.scenario.lock = "program";
-  set("command", "./worker.py");
+  programs.command = "./worker.py";
   EXPECT_THAT(title(), testing::EndsWith(": ./worker.py"));
   outcome.scenario.lock = "deployment";
-  set("definition", "");
-  set("directory", "/src/shop");
-  set("name", "./worker.py");
-  set("services", "etcd:3");
+  programs.directory = "/src/shop";
+  programs.services = {"etcd:3"};
   EXPECT_THAT(title(), testing::EndsWith(": ./worker.py with etcd:3"));
-  set("name", "lockstep.toml");
-  set("services", "");
+  programs = {.file = "lockstep.toml", .directory = "/src/shop"};
   EXPECT_THAT(title(), testing::EndsWith(": shop"));
 }
 

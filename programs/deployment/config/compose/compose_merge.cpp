@@ -2,9 +2,9 @@
 
 #include <cstdlib>
 
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/config/compose/compose_yaml.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -36,7 +36,7 @@ Json as_map(const Json& value, const Directory&) {
 }
 
 Json as_words(const Json& value, const Directory&) {
-  return value.is_string() ? Json(workers::split_command(value.get<std::string>())) : value;
+  return value.is_string() ? Json(split_command(value.get<std::string>())) : value;
 }
 
 Json long_build(const Json& value, const Directory& directory) {

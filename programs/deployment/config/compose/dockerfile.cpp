@@ -8,10 +8,10 @@
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/split_command.hpp"
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
-#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -57,7 +57,7 @@ DockerfileFacts parse_dockerfile(const std::string& text, const std::string& tar
     if (keyword == "CMD") stages[name].facts.command = command_in(arguments);
     if (keyword == "ENTRYPOINT") stages[name].entrypoint = command_in(arguments);
     if (!is_any_of(keyword, {"ARG", "FROM", "EXPOSE"})) continue;
-    Words words = workers::split_command(expand_variables(arguments, scope).value_or(""));
+    Words words = split_command(expand_variables(arguments, scope).value_or(""));
     std::erase_if(words, [](const std::string& word) { return word.starts_with("--"); });
     if (words.empty()) continue;
     if (keyword == "ARG" && words[0].size() < 1000)
