@@ -8,6 +8,10 @@
 
 namespace lockstep {
 
+inline const std::string& client_of(const Belief& hold, const Record& record) {
+  return record.processes.at(static_cast<std::size_t>(hold.process));
+}
+
 inline std::int64_t permits_for(const Belief& hold, const Claims& claims) {
   return hold.permits > 0 ? hold.permits : claims.permits;
 }

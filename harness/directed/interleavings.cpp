@@ -6,10 +6,11 @@
 #include <span>
 #include <tuple>
 
+#include "checker/work/footprint.hpp"
+#include "checker/work/rows.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::directed {
@@ -73,13 +74,12 @@ class InterleavingFinder {
   /// The accesses of the first unit to data that the second one uses too. A third unit may decide
   /// which rows those are.
   std::set<const Touch*> shared_touches(std::size_t a, std::size_t b,
-                                                 bool in_any_row = false) const {
+                                        bool in_any_row = false) const {
     const Unit* const first = by_position_[a];
     const Unit* const second = by_position_[b];
     std::set<const Touch*> touches;
     if (first == nullptr || second == nullptr) return touches;
-    const auto add = [&](const std::vector<Touch>& own,
-                         const std::vector<Touch>& others) {
+    const auto add = [&](const std::vector<Touch>& own, const std::vector<Touch>& others) {
       for (const Touch& touch : own) {
         const auto meets = [&](const Touch& other) {
           return in_any_row ? touch.object() == other.object() : may_meet(touch, other);
@@ -177,8 +177,7 @@ class InterleavingFinder {
     for (const std::size_t rival : std::span(chosen).subspan(1)) {
       for (const Touch* touch : shared_touches(chosen.front(), rival, chosen.size() > 2)) {
         // A write takes its ID and its locks before its commit.
-        const auto times = {touch->at,
-                            chosen.size() > 2 ? time_of(*touch->event) : touch->at};
+        const auto times = {touch->at, chosen.size() > 2 ? time_of(*touch->event) : touch->at};
         shared.insert(times);
         if (damaged_.contains(data_name_of(*touch))) damaged.insert(times);
       }

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <ranges>
 
+#include "checker/work/damaged_objects.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
-#include "findings/diagnosis/cause/units.hpp"
 #include "harness/directed/interleavings.hpp"
 #include "harness/directed/remembered_runs.hpp"
 
@@ -203,8 +203,8 @@ class LoadShrinker {
 
   std::optional<Scenario> race(bool has_faults, Experiments& runs, Duration rival_lead = {}) const {
     const Scenario setup = has_faults ? setup_with_faults_at_stop() : setup_;
-    std::vector<Interleaving> all = interleavings_of(runs.run_one(with_order(setup_, serial_)),
-                                                     damaged_objects(busy_));
+    std::vector<Interleaving> all =
+        interleavings_of(runs.run_one(with_order(setup_, serial_)), damaged_objects(busy_));
     for (Interleaving& one : all) one.order.rival_lead = rival_lead;
     const auto is_elsewhere = [&](const Interleaving& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||

@@ -5,9 +5,9 @@
 #include <ranges>
 
 #include <utility>
+#include "checker/work/units.hpp"
 #include "core/point.hpp"
 #include "core/scenario.hpp"
-#include "findings/diagnosis/cause/units.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -201,17 +201,6 @@ bool has_own_concurrency(const Outcome& serial) {
              return one.writes() && one.has_effect;
            });
   });
-}
-
-std::vector<UnitStatement> statements_of(const EventLog& log,
-                                         const std::vector<std::size_t>& visits) {
-  std::vector<UnitStatement> statements;
-  std::map<std::string, std::size_t> counts;
-  for (const std::size_t visit : visits) {
-    const std::string name = statement_at(log.visits[visit].point);
-    statements.push_back({name, ++counts[name]});
-  }
-  return statements;
 }
 
 bool compares_series(const Outcome& outcome) {

@@ -43,9 +43,6 @@ bool has_overlapping_requests(const Outcome& serial);
 /// Whether they do, or a worker or a background thread changes data beside them.
 bool has_own_concurrency(const Outcome& serial);
 
-/// The places at which a unit with these visits can stop.
-std::vector<UnitStatement> statements_of(const EventLog& log,
-                                         const std::vector<std::size_t>& visits);
 /// Whether a compared unit is a whole series of steps. It is then meant to be atomic.
 bool compares_series(const Outcome& outcome);
 /// A command or a redirect gives a unit several requests. Returns the position of the first

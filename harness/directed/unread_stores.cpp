@@ -2,10 +2,11 @@
 
 #include <algorithm>
 
+#include "checker/work/footprint.hpp"
+#include "core/lower_case.hpp"
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
 #include "harness/directed/orders.hpp"
-#include "harness/directed/races/footprint.hpp"
 
 namespace lockstep::directed {
 namespace {

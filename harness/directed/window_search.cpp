@@ -4,6 +4,10 @@
 #include <span>
 #include <utility>
 
+#include "checker/work/damaged_objects.hpp"
+#include "checker/work/footprint.hpp"
+#include "checker/work/rows.hpp"
+#include "checker/work/units.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
@@ -11,8 +15,6 @@
 #include "core/scenario.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
-#include "findings/diagnosis/cause/units.hpp"
 #include "findings/diagnosis/failure.hpp"
 #include "harness/directed/expected_data.hpp"
 #include "harness/directed/remembered_runs.hpp"

@@ -7,33 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "checker/work/conflicts.hpp"
+#include "checker/work/damaged_objects.hpp"
+#include "checker/work/units.hpp"
 #include "findings/diagnosis/blame.hpp"
-#include "findings/diagnosis/cause/units.hpp"
 
 namespace lockstep {
-
-/// What went wrong.
-enum class Anomaly : std::uint8_t {
-  unknown,
-  lost_update,
-  double_insert,
-  stale_cache,
-  write_skew,
-  check_then_act,
-  double_use,
-  file_race,  // in a store that shows neither tables nor rows
-  write_order,
-  read_skew,
-  dependency_cycle,
-  interrupted_job,
-  repeated_side_effect,
-  unknown_outcome,
-  false_success,
-  lost_write,
-  two_holders,
-  deadlock,
-  starvation
-};
 
 /// Why nothing prevented it.
 enum class Mechanism : std::uint8_t {
@@ -135,6 +114,9 @@ struct FailedRun {
 };
 
 struct LockHistory;
+
+/// The cause has no mechanism yet.
+Cause cause_of(const Conflict& conflict);
 
 // Each of these returns Anomaly::unknown if the events do not establish a cause.
 

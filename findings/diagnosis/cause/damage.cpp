@@ -4,11 +4,11 @@
 #include <algorithm>
 
 #include <ranges>
+#include "checker/work/dependencies.hpp"
 #include "core/row_stores.hpp"
 #include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "findings/diagnosis/cause/window.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/sentences.hpp"

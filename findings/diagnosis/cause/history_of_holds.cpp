@@ -8,8 +8,8 @@
 #include <span>
 
 #include "checker/usage/holders.hpp"
+#include "checker/work/rows.hpp"
 #include "core/row_stores.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
 
 namespace lockstep {

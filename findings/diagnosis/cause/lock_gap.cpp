@@ -277,8 +277,7 @@ class GapFinder {
 
 }  // namespace
 
-void find_lock_gap(const FailedRun& run, const GuardedSpan& a, const GuardedSpan& b,
-                   Cause& cause) {
+void find_lock_gap(const FailedRun& run, const GuardedSpan& a, const GuardedSpan& b, Cause& cause) {
   GapFinder(run, cause).find(a, b);
 }
 
@@ -292,26 +291,6 @@ bool may_be_behind_holds(const FailedRun& run, const std::string& key) {
   };
   return std::ranges::count(run.record().beliefs, BeliefEnd::released, &Belief::end) == 0 ||
          std::ranges::any_of(run.log().events, treats_as_lock);
-}
-
-const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,
-                                  const std::string& lock) {
-  const auto found = std::ranges::find_if(event.locks, [&](const LockOperation& one) {
-    return one.kind == kind && (lock.empty() || one.lock == lock);
-  });
-  return found == event.locks.end() ? nullptr : &*found;
-}
-
-const LockOperation* release_of(const Event& event, const std::string& lock) {
-  const LockOperation* found = operation_of(event, LockKind::release, lock);
-  if (found == nullptr) found = operation_of(event, LockKind::remove, lock);
-  if (found == nullptr) found = operation_of(event, LockKind::release_all);
-  // If only the server knows which lock was released, it may be this one.
-  for (const LockOperation& one : event.locks) {
-    if (found == nullptr && one.kind == LockKind::release && !one.is_identified && one.succeeded)
-      found = &one;
-  }
-  return found;
 }
 
 const Event* release_in(const Unit& unit, const Event& acquire, const std::string& lock) {

@@ -1,6 +1,7 @@
 #pragma once
 // Finds why no lock kept two units of work apart.
 
+#include "checker/usage/lock_operations.hpp"
 #include "findings/diagnosis/cause/cause.hpp"
 
 namespace lockstep {
@@ -15,17 +16,10 @@ struct GuardedSpan {
 };
 
 /// Sets the mechanism and its facts, unless the events do not show it.
-void find_lock_gap(const FailedRun& run, const GuardedSpan& a, const GuardedSpan& b,
-                   Cause& cause);
+void find_lock_gap(const FailedRun& run, const GuardedSpan& a, const GuardedSpan& b, Cause& cause);
 
 /// The unit's first event after `acquire` that releases the lock, or tries to. Null if it has none.
 const Event* release_in(const Unit& unit, const Event& acquire, const std::string& lock);
-
-/// The event's operation of this kind on `lock`, or on any lock if that is empty; else null.
-const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,
-                                  const std::string& lock = {});
-/// The same for a release or a removal.
-const LockOperation* release_of(const Event& event, const std::string& lock);
 
 /// False if the programs release their holds, but nobody ever removes or renews this key. It may
 /// then be a throttle. A leader renews its lease, and keeps it across many holds.

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "checker/usage/lock_data.hpp"
 #include "findings/diagnosis/cause/cause.hpp"
-#include "findings/diagnosis/cause/lock_data.hpp"
 
 namespace lockstep {
 

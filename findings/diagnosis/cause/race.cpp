@@ -4,9 +4,10 @@
 #include <algorithm>
 #include <ranges>
 
+#include "checker/work/dependencies.hpp"
+#include "checker/work/rows.hpp"
 #include "core/order.hpp"
 #include "core/without_ids.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "findings/diagnosis/cause/window.hpp"
 #include "formats/wording/plain.hpp"

@@ -5,9 +5,9 @@
 #include <set>
 
 #include "checker/usage/holders.hpp"
+#include "checker/work/rows.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/row_stores.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
@@ -68,8 +68,7 @@ bool explain_race_for_lock(const FailedRun& run, const LockHistory& history, Cau
 }
 
 /// Whether the key may have been gone at that time, by its TTL or by a fault of its server.
-bool may_have_ended(const FailedRun& run, const Event& own, const std::string& key,
-                    WorldTime at) {
+bool may_have_ended(const FailedRun& run, const Event& own, const std::string& key, WorldTime at) {
   WorldTime expiry = never;
   for (const Event& event : run.log().events) {
     if (event.client != own.client || event.replied > at || !event.result.is_ok()) continue;
@@ -214,8 +213,8 @@ bool explain_failed_write(const FailedRun& run, const LockHistory& history, cons
 }
 
 /// The holder itself ended its grant. If its node has other holders, the history shows the rest.
-bool explain_own_release(const FailedRun& run, const LockHistory& history,
-                         const Reason& recorded, Cause& cause) {
+bool explain_own_release(const FailedRun& run, const LockHistory& history, const Reason& recorded,
+                         Cause& cause) {
   if (!history.interference) return false;
   const auto& [hold, own, request, access] = *history.interference;
   // A simulated service knows that the grant was still in force.

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <ranges>
 
+#include "checker/usage/lock_data.hpp"
 #include "checker/usage/lock_use.hpp"
 #include "checker/usage/session_entries.hpp"
+#include "checker/work/rows.hpp"
 #include "core/session_keys.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
-#include "findings/diagnosis/cause/lock_data.hpp"
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "formats/wording/plain.hpp"
 
@@ -39,8 +39,7 @@ bool renews(const Event& event, const std::string& lock) {
 
 class WaitSearch {
  public:
-  explicit WaitSearch(const FailedRun& run)
-      : run_(run), record_(run.record()), log_(run.log()) {}
+  explicit WaitSearch(const FailedRun& run) : run_(run), record_(run.record()), log_(run.log()) {}
 
   const Event* last_request() const {
     const Event* const refusal = refusal_beside_progress();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checker/work/footprint.hpp"
 #include "core/point.hpp"
 #include "harness/directed/orders.hpp"
 
@@ -27,7 +28,7 @@ std::vector<Scenario> at_todays_statements(const Outcome& outcome) {
   const EventLog& log = *outcome.record.events;
   const std::vector<UnitRun>& units = directed::unit_log_of(outcome).units;
   if (Order order = order_in(scenario); order.has_stop() && !units.empty()) {
-    for (const UnitStatement& stop : directed::statements_of(log, units[order.stopped].visits)) {
+    for (const UnitStatement& stop : statements_of(log, units[order.stopped].visits)) {
       order.stop = stop;
       moved.push_back(with_order(scenario, order));
     }

@@ -6,11 +6,11 @@
 #include <map>
 
 #include "checker/violation.hpp"
+#include "checker/work/footprint.hpp"
 #include "core/point.hpp"
 #include "core/scenario.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/point_rules.hpp"
-#include "harness/directed/races/footprint.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -21,8 +21,8 @@ constexpr std::size_t usual_loads_of_trial = 3;
 using Loads = std::set<std::size_t>;  // counted from 1
 
 struct LoadUses {
-  directed::Footprint all{.statements = {{}}};  // one use for each kind and object
-  std::set<std::string> written{};              // without IDs
+  Footprint all{.statements = {{}}};  // one use for each kind and object
+  std::set<std::string> written{};    // without IDs
   std::set<std::string> points{};
 };
 
@@ -34,12 +34,11 @@ std::vector<LoadUses> uses_by_load(const Outcome& serial) {
     LoadUses& load = loads.at(run.unit.load - 1);
     for (const std::size_t visit : run.visits) load.points.insert(log.visits[visit].point);
     for (const std::string& object : run.changed) load.written.insert(without_ids(object));
-    std::vector<directed::DataUse>& known = load.all.statements.front().uses;
-    for (const directed::FootprintStatement& statement :
-         directed::footprint_of(serial, unit).statements) {
-      for (const directed::DataUse& use : statement.uses) {
-        const directed::DataUse wide{use.kind, use.store, without_ids(use.object)};
-        if (use.kind != directed::DataUse::Kind::read) load.written.insert(wide.object);
+    std::vector<DataUse>& known = load.all.statements.front().uses;
+    for (const FootprintStatement& statement : footprint_of(serial, unit).statements) {
+      for (const DataUse& use : statement.uses) {
+        const DataUse wide{use.kind, use.store, without_ids(use.object)};
+        if (use.kind != DataUse::Kind::read) load.written.insert(wide.object);
         if (std::ranges::count(known, wide) == 0) known.push_back(wide);
       }
     }
@@ -66,7 +65,7 @@ Loads with_rivals(std::size_t load, const std::vector<LoadUses>& uses, const Eve
   const LoadUses& own = uses[load - 1];
   for (std::size_t i = 0; i < uses.size(); ++i) {
     if (uses[i].all.statements.front().uses.empty() || share_invariant(own, uses[i], log) ||
-        !directed::conflicts_of(own.all, {uses[i].all}).empty())
+        !conflicts_of(own.all, {uses[i].all}).empty())
       loads.insert(i + 1);
   }
   return loads;

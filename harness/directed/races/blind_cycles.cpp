@@ -7,10 +7,11 @@
 #include <cctype>
 #include <optional>
 
+#include "checker/work/footprint.hpp"
+#include "checker/work/rows.hpp"
+#include "core/lower_case.hpp"
 #include "core/without_ids.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
 #include "harness/directed/orders.hpp"
-#include "harness/directed/races/footprint.hpp"
 
 namespace lockstep::directed {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/directed/races/footprint.hpp"
+#include "checker/work/footprint.hpp"
 
 namespace lockstep::directed {
 

@@ -6,9 +6,10 @@
 #include <span>
 #include <tuple>
 
+#include "checker/work/footprint.hpp"
+#include "core/lower_case.hpp"
 #include "core/without_ids.hpp"
 #include "harness/directed/orders.hpp"
-#include "harness/directed/races/footprint.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -90,21 +91,6 @@ DataItem message_item(const Event& event, const std::string& channel) {
 }
 
 }  // namespace
-
-bool replaces_resource(std::string_view method) {
-  return method == "PUT" || method == "PATCH" || method == "DELETE";
-}
-
-std::string channel_of(const Event& event) {
-  if (event.protocol == Protocol::redis) {
-    const bool publishes = event.name == "PUBLISH" || event.name == "SPUBLISH";
-    return publishes && !event.parameters.empty() ? event.parameters.front().bytes : "";
-  }
-  const bool notifies = event.protocol == Protocol::postgres &&
-                        (event.name == "NOTIFY" ||
-                         in_lower_case(event.statement).find("pg_notify") != std::string::npos);
-  return notifies ? "notifications" : "";
-}
 
 std::set<std::string> stored_headers_in(const Outcome& outcome) {
   std::set<std::string> names;

@@ -19,9 +19,4 @@ std::set<std::string> headers_differing_between(const Outcome& one, const Outcom
 /// marks the last call that replaces each resource of a stub, because that one stays in effect.
 Data effects_of(const Outcome& outcome, const std::set<std::string>& headers);
 
-/// Empty unless the statement publishes a message to a channel of Redis or PostgreSQL.
-std::string channel_of(const Event& event);
-/// Whether the HTTP method sets the state of its target, whatever that was (RFC 9110).
-bool replaces_resource(std::string_view method);
-
 }  // namespace lockstep::directed

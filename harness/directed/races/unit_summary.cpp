@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/lower_case.hpp"
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
 

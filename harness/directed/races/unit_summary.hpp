@@ -6,7 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/directed/races/footprint.hpp"
+#include "checker/work/footprint.hpp"
+#include "harness/directed/orders.hpp"
 
 namespace lockstep::directed {
 

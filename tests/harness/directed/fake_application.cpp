@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checker/work/footprint.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/random.hpp"
@@ -175,7 +176,7 @@ class FakeRun {
     log_->visits.push_back({.point = point, .client = run.node, .at = now_ += time_of_statement});
     run.visits.push_back(visit);
     if (unit == order_.stopped && !units_->stop &&
-        directed::statements_of(*log_, run.visits).back() == order_.stop)
+        statements_of(*log_, run.visits).back() == order_.stop)
       stop(visit);
     inject_faults(point, run.node);
     event.text = event.shape;

@@ -1,17 +1,12 @@
-#include "findings/diagnosis/cause/units.hpp"
+#include "checker/work/grouping.hpp"
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
-
 #include <utility>
-#include "core/experiment.hpp"
-#include "core/row_stores.hpp"
+
 #include "core/sorting.hpp"
-#include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
-#include "core/without_ids.hpp"
 
 namespace lockstep {
 namespace {
@@ -272,60 +267,6 @@ class UnitBuilder {
   std::set<Process> has_thread_per_request_;
 };
 
-/// REPEATABLE READ, which is MySQL's default, reads what was committed at the first read of the
-/// transaction. A statement that also writes has read before it waited for its commit.
-WorldTime snapshot_of(const Event& read, const Unit& unit) {
-  if (!has_rows(read.protocol)) return read.replied;
-  if (read.action == Event::Action::write) return read.sent;
-  const bool is_mysql = read.protocol == Protocol::mysql;
-  const bool repeats = read.isolation >= Isolation::repeatable_read ||
-                       (is_mysql && read.isolation == Isolation::unknown);
-  if (!repeats || !read.locks.empty()) return read.replied;
-  const Event& first = **std::ranges::find_if(unit.events, [&](const Event* one) {
-    const bool is_plain_read = one->action == Event::Action::read && one->locks.empty();
-    return one == &read || (one->transaction == read.transaction && (!is_mysql || is_plain_read));
-  });
-  return first.locks.empty() ? first.replied : first.sent;
-}
-
-/// A write to SQLite begins with a read of the file, which is atomic with it.
-bool begins_sqlite_write(const Event& read, const Unit& unit) {
-  const auto next = std::next(std::ranges::find(unit.events, &read));
-  return is_sqlite(read) && next != unit.events.end() && is_sqlite(**next) &&
-         (*next)->name == "LOCK" && (*next)->sent - read.sent < 10ms;
-}
-
-void add_touches(Unit& unit, const Event& event, const EventLog& log,
-                 const std::set<std::string>& lock_keys) {
-  const std::string store = event.connection
-                                ? log.connections[*event.connection].store + "/" + event.database
-                                : event.database;
-  const bool is_lease_row =
-      std::ranges::count(event.locks, LockOperation::Scope::row, &LockOperation::scope) > 0;
-  // An HTTP call may have taken effect although its reply was lost, or is a gateway's error.
-  const bool was_served = event.read != never && !event.result.code.starts_with('4');
-  for (const DataAccess& access : event.accesses) {
-    Touch touch{&event, &access, store, time_of(event),
-                is_lease_row || (!has_rows(event.protocol) && lock_keys.contains(access.object))};
-    const bool is_committed = event.committed_by || event.protocol == Protocol::file;
-    const bool has_answer = event.result.is_ok() || event.protocol == Protocol::file;
-    if (has_answer && !begins_sqlite_write(event, unit) &&
-        (!access.writes() || (access.kind == DataAccess::Kind::take && access.has_effect))) {
-      unit.reads.push_back(touch);
-      unit.reads.back().at = snapshot_of(event, unit);
-    }
-    const bool is_expiry = access.kind == DataAccess::Kind::expire;
-    if (is_expiry && is_committed && access.has_effect) unit.expiries.push_back(touch);
-    if (!access.writes() || is_expiry) continue;
-    if (event.committed_by) touch.at = time_of(log.events[*event.committed_by]);
-    if (was_served || (is_committed && access.has_effect)) {
-      unit.writes.push_back(touch);
-    } else if (is_committed) {
-      unit.misses.push_back(touch);
-    }
-  }
-}
-
 /// A single request gives a worker one job, so what its other threads do meanwhile is a part of it.
 void merge_nested_units(std::vector<Unit>& units) {
   std::map<std::string, Unit*> latest;  // by node
@@ -345,76 +286,11 @@ void merge_nested_units(std::vector<Unit>& units) {
 
 }  // namespace
 
-std::vector<Unit> units_of(const Record& record) {
-  if (!record.events) return {};
-  const EventLog& log = *record.events;
-  // A key that is never released is a marker, and so it is data.
-  std::set<std::string> lock_keys;
-  for (const ObservedGrant& grant : log.grants) {
-    if (grant.hold.release) lock_keys.insert(grant.key);
-  }
+std::vector<Unit> group_into_units(const Record& record, const std::set<std::string>& lock_keys) {
   std::vector<Unit> units = UnitBuilder(record, lock_keys).build();
-  if (log.units && log.units->units.size() == 1) merge_nested_units(units);
-  for (Unit& unit : units) {
-    unit.from =
-        std::min(unit.request != nullptr ? unit.request->sent : never, unit.events.front()->sent);
-    for (const Event* event : unit.events) {
-      unit.to = std::max(unit.to, time_of(*event));
-      add_touches(unit, *event, log, lock_keys);
-    }
-  }
-  sort_stably_by(units, &Unit::from);
+  const std::shared_ptr<UnitLog>& ordered = record.events->units;
+  if (ordered && ordered->units.size() == 1) merge_nested_units(units);
   return units;
-}
-
-std::string data_name_of(const Touch& touch) {
-  return without_ids(touch.event->protocol == Protocol::http ? touch.event->server
-                                                             : touch.object());
-}
-
-std::set<std::string> damaged_objects(const Outcome& outcome) {
-  const EventLog& log = *outcome.record.events;
-  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
-  const auto broken = static_cast<std::size_t>(
-      std::ranges::find(results, Status::violated, &InvariantResult::status) - results.begin());
-  std::set<std::string> objects;
-  if (broken < log.invariants.size()) {
-    for (const std::string& object : log.invariants[broken].objects)
-      objects.insert(without_ids(object));
-  } else if (outcome.experiment) {
-    for (const DataDifference& one : outcome.experiment->differences)
-      objects.insert(without_ids(one.object));
-  }
-  const EventLog& complete = outcome.experiment && outcome.experiment->control.record.events
-                                 ? *outcome.experiment->control.record.events
-                                 : log;
-  const bool is_used = std::ranges::any_of(complete.events, [&](const Event& event) {
-    return complete.is_from_application(event) &&
-           std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
-             return objects.contains(data_name_of({&event, &access}));
-           });
-  });
-  return is_used ? objects : std::set<std::string>();
-}
-
-const Unit* unit_at(const std::vector<Unit>& units, std::size_t position) {
-  const auto found = std::ranges::find(units, std::optional(position), &Unit::position);
-  return found == units.end() ? nullptr : &*found;
-}
-
-const Unit* unit_with(const std::vector<Unit>& units, const Event& event) {
-  const auto found = std::ranges::find_if(
-      units, [&](const Unit& unit) { return std::ranges::count(unit.events, &event) > 0; });
-  return found == units.end() ? nullptr : &*found;
-}
-
-WorldTime death_between(const Record& record, const std::string& node, WorldTime from,
-                        WorldTime to) {
-  const auto span = std::ranges::find_if(record.nodes, [&](const NodeSpan& one) {
-    return one.node == node && one.from >= from && one.from <= to && one.state != "up" &&
-           one.state != "paused";
-  });
-  return span == record.nodes.end() ? never : span->from;
 }
 
 }  // namespace lockstep

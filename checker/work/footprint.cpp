@@ -1,21 +1,16 @@
-#include "harness/directed/races/footprint.hpp"
+#include "checker/work/footprint.hpp"
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <span>
 
+#include "checker/work/rows.hpp"
+#include "core/lower_case.hpp"
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
-#include "findings/diagnosis/cause/dependencies.hpp"
-#include "harness/directed/races/unit_effects.hpp"
 
-namespace lockstep::directed {
-
-std::string in_lower_case(std::string text) {
-  for (char& letter : text)
-    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  return text;
-}
+namespace lockstep {
 
 bool calls_routine(const Event& event, const SqlSchema& schema) {
   if (event.name == "CALL" || event.name == "DO") return true;
@@ -28,6 +23,32 @@ bool calls_routine(const Event& event, const SqlSchema& schema) {
   });
 }
 
+bool replaces_resource(std::string_view method) {
+  return method == "PUT" || method == "PATCH" || method == "DELETE";
+}
+
+std::string channel_of(const Event& event) {
+  if (event.protocol == Protocol::redis) {
+    const bool publishes = event.name == "PUBLISH" || event.name == "SPUBLISH";
+    return publishes && !event.parameters.empty() ? event.parameters.front().bytes : "";
+  }
+  const bool notifies = event.protocol == Protocol::postgres &&
+                        (event.name == "NOTIFY" ||
+                         in_lower_case(event.statement).find("pg_notify") != std::string::npos);
+  return notifies ? "notifications" : "";
+}
+
+std::vector<UnitStatement> statements_of(const EventLog& log,
+                                         const std::vector<std::size_t>& visits) {
+  std::vector<UnitStatement> statements;
+  std::map<std::string, std::size_t> counts;
+  for (const std::size_t visit : visits) {
+    const std::string name = statement_at(log.visits[visit].point);
+    statements.push_back({name, ++counts[name]});
+  }
+  return statements;
+}
+
 namespace {
 
 using UseKind = DataUse::Kind;
@@ -36,7 +57,7 @@ class FootprintReader {
  public:
   FootprintReader(const Outcome& outcome, std::size_t unit)
       : log_(*outcome.record.events),
-        units_(unit_log_of(outcome)),
+        units_(*log_.units),
         run_(units_.units.at(unit)),
         unnamed_(run_.changed) {
     footprint_.log = outcome.record.events;
@@ -69,13 +90,9 @@ class FootprintReader {
         std::max<std::ptrdiff_t>(next - run_.visits.begin() - 1, 0))];
   }
 
-  /// From REPEATABLE READ on, which is MySQL's default, a transaction reads its first snapshot.
   void place(DataUse use, const Event& event) {
     FootprintStatement& own = statement_of(event);
-    const bool repeats =
-        event.isolation >= Isolation::repeatable_read ||
-        (event.protocol == Protocol::mysql && event.isolation == Isolation::unknown);
-    if (repeats && event.transaction && event.transaction != event.index) {
+    if (reads_first_snapshot(event) && event.transaction && event.transaction != event.index) {
       const auto first = std::ranges::find_if(run_.events, [&](std::size_t index) {
         return log_.events[index].transaction == event.transaction &&
                !log_.events[index].accesses.empty();
@@ -172,12 +189,10 @@ bool selects_other_spelling(const DataAccess& one, const DataAccess& other) {
     return text;
   };
   return std::ranges::any_of(one.where, [&](const Field& field) {
-    return std::ranges::any_of(other.kind == DataAccess::Kind::create ? other.values : other.where,
-                               [&](const Field& rival) {
-                                 return rival.name == field.name &&
-                                        rival.value.bytes != field.value.bytes &&
-                                        plain(rival) == plain(field);
-                               });
+    return std::ranges::any_of(row_key_of(other), [&](const Field& rival) {
+      return rival.name == field.name && rival.value.bytes != field.value.bytes &&
+             plain(rival) == plain(field);
+    });
   });
 }
 
@@ -294,4 +309,4 @@ std::vector<UnitStatement> stops_of(const Footprint& unit, const std::vector<Foo
   return stops;
 }
 
-}  // namespace lockstep::directed
+}  // namespace lockstep

@@ -6,9 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/directed/orders.hpp"
+#include "core/outcome.hpp"
+#include "core/unit_log.hpp"
 
-namespace lockstep::directed {
+namespace lockstep {
 
 struct DataUse {
   enum class Kind : std::uint8_t {
@@ -40,10 +41,16 @@ struct Footprint {
   bool writes() const;
 };
 
-std::string in_lower_case(std::string text);
 /// Whether the SQL statement runs a function or procedure of the application.
 bool calls_routine(const Event& event, const SqlSchema& schema);
+/// Empty unless the statement publishes a message to a channel of Redis or PostgreSQL.
+std::string channel_of(const Event& event);
+/// Whether the HTTP method sets the state of its target, whatever that was (RFC 9110).
+bool replaces_resource(std::string_view method);
 
+/// The places at which a unit with these visits can stop.
+std::vector<UnitStatement> statements_of(const EventLog& log,
+                                         const std::vector<std::size_t>& visits);
 /// A trigger, a view or a function may use data that no statement names, so they count widely.
 Footprint footprint_of(const Outcome& outcome, std::size_t unit);
 
@@ -65,4 +72,4 @@ std::vector<std::size_t> conflicts_of(const Footprint& unit, const std::vector<F
 std::vector<UnitStatement> stops_of(const Footprint& unit, const std::vector<Footprint>& rivals,
                                     RowMatch rows = RowMatch::same_rows);
 
-}  // namespace lockstep::directed
+}  // namespace lockstep

@@ -1,4 +1,4 @@
-#include "findings/diagnosis/cause/lock_data.hpp"
+#include "checker/usage/lock_data.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,10 +7,11 @@
 #include <utility>
 
 #include "checker/usage/holders.hpp"
+#include "checker/usage/lock_operations.hpp"
 #include "checker/usage/lock_use.hpp"
+#include "checker/work/units.hpp"
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
-#include "findings/diagnosis/cause/lock_gap.hpp"
 
 namespace lockstep {
 namespace {
@@ -41,14 +42,14 @@ bool have_common_name(const Names& one, const Names& other) {
 /// When this holder's previous hold ended, or else when its process started.
 WorldTime start_of_turn(const Belief& hold, const Record& record) {
   WorldTime start{};
-  const std::string client = client_name(record, hold.process);
+  const std::string& client = client_of(hold, record);
   for (const NodeSpan& span : record.nodes) {
     if (span.node == client && span.from <= hold.from && span.state != "up" &&
         span.state != "paused")
       start = span.from;
   }
   for (const Belief& other : record.beliefs) {
-    const bool is_own = other.holder == hold.holder && client_name(record, other.process) == client;
+    const bool is_own = other.holder == hold.holder && client_of(other, record) == client;
     if (is_own && other.to <= hold.from && &other != &hold) start = std::max(start, other.to);
   }
   return start;
@@ -95,7 +96,7 @@ class DataFilter {
 
   /// A takeover may change data that no ordinary turn uses.
   void add_turn(const Belief& hold, const Record& record) {
-    const std::string client = client_name(record, hold.process);
+    const std::string& client = client_of(hold, record);
     const WorldTime start = start_of_turn(hold, record);
     for (const Event& event : log_.events) {
       if (event.client != client || event.sent < start || event.sent > hold.from ||
@@ -117,7 +118,7 @@ class DataFilter {
 const ObservedGrant* grant_during(const Belief& hold, const Record& record) {
   const EventLog& log = *record.events;
   const auto found = std::ranges::find_if(std::views::reverse(log.grants), [&](const auto& grant) {
-    return log.events[grant.hold.acquire].client == client_name(record, hold.process) &&
+    return log.events[grant.hold.acquire].client == client_of(hold, record) &&
            grant.from <= hold.from && grant.to > hold.from && !grant.is_shared;
   });
   return found == log.grants.rend() ? nullptr : &*found;
@@ -162,7 +163,7 @@ LockData::LockData(const Record& record, const std::vector<const Belief*>& holds
 }
 
 Requests LockData::sent_before(const Belief& hold, WorldTime since) const {
-  const std::string client = client_name(record_, hold.process);
+  const std::string& client = client_of(hold, record_);
   Requests own;
   std::ranges::copy_if(requests_, std::back_inserter(own), [&](const Event* event) {
     return event->client == client && event->sent >= since && event->sent <= hold.from &&
@@ -171,8 +172,7 @@ Requests LockData::sent_before(const Belief& hold, WorldTime since) const {
   });
   // The requests of another thread or task that holds the lock are not this one's.
   for (const Belief& other : record_.beliefs) {
-    if (&other >= &hold || other.to <= hold.from || client_name(record_, other.process) != client)
-      continue;
+    if (&other >= &hold || other.to <= hold.from || client_of(other, record_) != client) continue;
     // One request may grant several locks, or several permits.
     if (other.lock != hold.lock || (hold.permits > 1 && hold.from - other.from < 1ms)) continue;
     const Event* const theirs = admission_of(other);

@@ -1,12 +1,10 @@
 #pragma once
 // Groups the events of real programs into units of work: requests, jobs, and the turns of a loop.
 
-#include <set>
 #include <string>
 #include <vector>
 
 #include "core/events.hpp"
-#include "core/outcome.hpp"
 
 namespace lockstep {
 
@@ -41,9 +39,6 @@ std::vector<Unit> units_of(const Record& record);
 
 /// The table, the key without its IDs, or the server of an HTTP call.
 std::string data_name_of(const Touch& touch);
-/// The names of what the failed invariant reads, or of what differs from the serial orders. It is
-/// empty if the application uses none of that, as with a view.
-std::set<std::string> damaged_objects(const Outcome& outcome);
 
 /// The unit at this position of a directed run; null if it sent nothing.
 const Unit* unit_at(const std::vector<Unit>& units, std::size_t position);
@@ -53,6 +48,12 @@ const Unit* unit_with(const std::vector<Unit>& units, const Event& event);
 /// When the server executed it, or else when it was sent.
 inline WorldTime time_of(const Event& event) {
   return event.replied == never ? event.sent : event.replied;
+}
+
+/// From REPEATABLE READ on, which is MySQL's default, a transaction reads its first snapshot.
+inline bool reads_first_snapshot(const Event& event) {
+  return event.isolation >= Isolation::repeatable_read ||
+         (event.protocol == Protocol::mysql && event.isolation == Isolation::unknown);
 }
 
 /// When the node's programs first died in [from, to]; `never` if they did not.
