@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checker/work/grouping.hpp"
+#include "checker/work/assignment/assignment.hpp"
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "core/sqlite_event.hpp"
@@ -68,11 +68,7 @@ void add_touches(Unit& unit, const Event& event, const EventLog& log,
 std::vector<Unit> units_of(const Record& record) {
   if (!record.events) return {};
   const EventLog& log = *record.events;
-  // A key that is never released is a marker, and so it is data.
-  std::set<std::string> lock_keys;
-  for (const ObservedGrant& grant : log.grants) {
-    if (grant.hold.release) lock_keys.insert(grant.key);
-  }
+  const std::set<std::string> lock_keys = lock_keys_in(log);
   std::vector<Unit> units = group_into_units(record, lock_keys);
   for (Unit& unit : units) {
     unit.from =
@@ -84,6 +80,14 @@ std::vector<Unit> units_of(const Record& record) {
   }
   sort_stably_by(units, &Unit::from);
   return units;
+}
+
+std::set<std::string> lock_keys_in(const EventLog& log) {
+  std::set<std::string> keys;
+  for (const ObservedGrant& grant : log.grants) {
+    if (grant.hold.release) keys.insert(grant.key);
+  }
+  return keys;
 }
 
 std::string data_name_of(const Touch& touch) {

@@ -1,6 +1,7 @@
 #pragma once
 // Groups the events of real programs into units of work: requests, jobs, and the turns of a loop.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,8 @@ struct Unit {
 /// In the order of their beginnings. They point into the record's events.
 std::vector<Unit> units_of(const Record& record);
 
+/// A key that is never released is a marker, and so it is data.
+std::set<std::string> lock_keys_in(const EventLog& log);
 /// The table, the key without its IDs, or the server of an HTTP call.
 std::string data_name_of(const Touch& touch);
 

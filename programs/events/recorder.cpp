@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "backends/redis/as_typed.hpp"
+#include "checker/work/assignment/assignment.hpp"
 #include "core/cut.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/failed_calls.hpp"
 #include "formats/protocols/redis_commands.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/events/redis_copy.hpp"
-#include "programs/events/work_units.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::events {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <utility>
 
@@ -277,7 +278,7 @@ bool Conductor::on_point(sim::Node& client, const std::string& point) {
     if (turn != open_.end()) unit = turn->first;
     visits = &worker->visits();
   } else if (!open_.empty()) {
-    unit = request_of(client.name(), now(), open_.begin()->first);
+    unit = ordered_request_of(client.name(), now(), open_.begin()->first, log_, direction());
   }
   if (unit && visits == nullptr) {
     log_.units[*unit].visits.push_back(visit);
@@ -318,6 +319,41 @@ void Conductor::stop_at(sim::Node& client, const std::string& statement) {
         goes_where_ordered ? rival.node == client.name() : serves(client.name(), rival);
   }
   if (!delays_bytes_) stop_.begin(client);
+}
+
+/// A command may choose any replica, and a replica may call other programs.
+bool Conductor::serves(const std::string& node, const OrderedUnit& request) const {
+  const Load& load = deployment_.loads[request.load - 1];
+  const NodeGroup& group = deployment_.group_of(node);
+  if (takes_turns(order_, group.name)) return false;
+  if (group.name != load.group) return group.ready.port != 0;
+  return node == request.node || !load.command.empty() || load.retries > 0;
+}
+
+Direction Conductor::direction() const {
+  return {order_, std::bind_front(&Conductor::serves, this),
+          stopped_node_ == nullptr ? "" : stopped_node_->name(), delays_bytes_};
+}
+
+/// A worker may have asked for its job during an earlier order.
+LogPosition Conductor::first_position() const {
+  LogPosition first = start_;
+  for (const UnitRun& run : log_.units) {
+    if (!run.events.empty()) first.event = std::min(first.event, run.events.front());
+    if (!run.visits.empty()) first.visit = std::min(first.visit, run.visits.front());
+  }
+  return first;
+}
+
+UnitLog Conductor::complete(EventLog& events, LogPosition first) const {
+  UnitLog log = log_;
+  if (log.stop) *log.stop -= first.visit;
+  for (UnitRun& run : log.units) {
+    for (std::size_t& event : run.events) event -= first.event;
+    for (std::size_t& visit : run.visits) visit -= first.visit;
+  }
+  assign_to_ordered_requests(events, log, direction());
+  return log;
 }
 
 void Conductor::add_problems(Guests::Problems& problems) const {

@@ -1,11 +1,12 @@
 #pragma once
-// Follows an order, and notes which statements belong to which unit.
+// Follows an order, and notes when each unit could work.
 
 #include <deque>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "checker/work/assignment/assignment.hpp"
 #include "core/unit_log.hpp"
 #include "env/guests.hpp"
 #include "programs/deployment/directed/changed_data.hpp"
@@ -73,11 +74,7 @@ class Conductor {
   bool is_stopped() const { return log_.stop && log_.resumed == never; }
   Duration time_after_answer() const;
   bool serves(const std::string& node, const OrderedUnit& request) const;
-  /// Only the units from `first` on can be the result.
-  std::optional<std::size_t> request_of(const std::string& node, WorldTime at,
-                                        std::size_t first) const;
-  bool is_of_rival(const Event& event, const EventLog& events, const UnitLog& log,
-                   bool is_on_its_connection) const;
+  Direction direction() const;
   WorldTime now() const { return world_->now(); }
 
   const Guests::Host& host_;

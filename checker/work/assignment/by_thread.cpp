@@ -1,13 +1,14 @@
-#include "programs/events/work_units.hpp"
-
+// Finds the request or job of each event where its thread, process or transaction proves it.
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
+#include "checker/work/assignment/assignment.hpp"
 #include "core/sorting.hpp"
 #include "core/sqlite_event.hpp"
 
-namespace lockstep::events {
+namespace lockstep {
 namespace {
 
 using NodeProcess = std::pair<std::string, int>;
@@ -134,4 +135,4 @@ void attribute_to_units(EventLog& log) {
   attribute_by_transactions(log);
 }
 
-}  // namespace lockstep::events
+}  // namespace lockstep

@@ -1,10 +1,10 @@
-#include "checker/work/grouping.hpp"
-
+// Gives every statement of the application a unit, also if the run does not prove which.
 #include <algorithm>
 #include <map>
 #include <tuple>
 #include <utility>
 
+#include "checker/work/assignment/assignment.hpp"
 #include "core/sorting.hpp"
 #include "core/unit_log.hpp"
 
