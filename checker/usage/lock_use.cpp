@@ -31,12 +31,6 @@ struct LeadUp {
   Requests takers{};
 };
 
-bool may_be_attempt(const Event& event, const EventLog& log) {
-  return log.is_from_application(event) && !is_preamble(event) &&
-         event.protocol != Protocol::output && event.action != Event::Action::received &&
-         event.server != "resource";
-}
-
 AttemptRequest by_shape(const Event& event) {
   return {event.shape};
 }
@@ -262,6 +256,12 @@ class Siblings {
 };
 
 }  // namespace
+
+bool may_be_attempt(const Event& event, const EventLog& log) {
+  return log.is_from_application(event) && !is_preamble(event) &&
+         event.protocol != Protocol::output && event.action != Event::Action::received &&
+         event.server != "resource";
+}
 
 std::set<std::string> data_of(const Event& event) {
   std::set<std::string> data;

@@ -20,6 +20,9 @@ struct LockUse {
 };
 using LockUses = std::map<std::string, LockUse>;  // by the name in the `holds` line
 
+/// Whether it is a request of the program that could ask for a lock.
+bool may_be_attempt(const Event& event, const EventLog& log);
+
 /// The locks, tables and keys of a request without their IDs, or else the server that keeps them.
 std::set<std::string> data_of(const Event& event);
 

@@ -7,14 +7,38 @@ namespace lockstep {
 void Waits::catch_up() {
   for (; events_read_ < log_.events.size(); ++events_read_) {
     const Event& event = log_.events[events_read_];
-    if (!log_.is_from_application(event) || is_preamble(event) || event.server == "resource" ||
-        event.protocol == Protocol::output || event.action == Event::Action::received)
-      continue;
+    if (!may_be_attempt(event, log_)) continue;
     Client& client = clients_[event.client];
+    if (event.protocol == Protocol::redis && !event.accesses.empty()) note_tests(event, client);
     if (event.connection) client.requests[*event.connection].push_back(&event);
     if (const std::string* const lock = lock_attempted_by(event, uses_))
       client.attempts[*lock].push_back(&event);
   }
+}
+
+void Waits::set_uses(LockUses uses) {
+  uses_ = std::move(uses);
+  clients_.clear();
+  events_read_ = 0;
+  catch_up();
+}
+
+void Waits::note_tests(const Event& command, Client& client) {
+  const std::string last_read = std::exchange(client.last_read, {});
+  for (const DataAccess& access : command.accesses) {
+    const std::string key =
+        (command.database.empty() ? "" : "[db" + command.database + "]") + access.object;
+    const bool tests = access.is_conditional || !command.script.empty();
+    if (tests || (access.kind == DataAccess::Kind::overwrite && key == last_read))
+      conditional_keys_.insert(key);
+    if (tests || !access.writes()) client.last_tests[key] = command.sent;
+    if (!tests && !access.writes()) client.last_read = key;
+  }
+}
+
+std::map<std::string, WorldTime> Waits::last_tests(const std::string& client) const {
+  const auto own = clients_.find(client);
+  return own == clients_.end() ? std::map<std::string, WorldTime>() : own->second.last_tests;
 }
 
 std::vector<const Event*> Waits::attempts(const std::string& client, const std::string& lock,
@@ -26,7 +50,8 @@ std::vector<const Event*> Waits::attempts(const std::string& client, const std::
           std::ranges::upper_bound(all, to, {}, &Event::sent)};
 }
 
-bool Waits::is_blocked(const std::string& client, WorldTime at) const {
+bool Waits::is_blocked(const std::string& client, WorldTime at,
+                       std::optional<Protocol> protocol) const {
   const auto own = clients_.find(client);
   if (own == clients_.end()) return false;
   const Event* latest = nullptr;
@@ -34,6 +59,7 @@ bool Waits::is_blocked(const std::string& client, WorldTime at) const {
     const auto next = std::ranges::upper_bound(requests, at, {}, &Event::sent);
     if (next == requests.begin() || log_.connections[connection].closed <= at) continue;
     const Event& last = **std::prev(next);
+    if (protocol && last.protocol != *protocol) continue;
     // A goodbye or a heartbeat of an unknown protocol gets no reply either.
     const bool awaits_reply = last.answered > at && last.protocol != Protocol::unknown;
     if (awaits_reply || last.action == Event::Action::subscribe) return true;

@@ -124,9 +124,7 @@ bool DeploymentCluster::is_in_test() const {
 }
 
 void DeploymentCluster::watch_wire() {
-  recorder().on_request = [this, of_workers = recorder().on_request](const Event& event,
-                                                                     Env& client) {
-    of_workers(event, client);
+  recorder().on_request = [this](const Event& event, Env& client) {
     lock_watch().on_request(event, client);
   };
   recorder().on_answer = [this](const Event& event, Env& client) {

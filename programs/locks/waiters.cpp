@@ -78,9 +78,9 @@ class WaiterSearch {
   }
 
   std::string sign_in_redis(const UnfinishedClient& client) const {
-    for (const auto& [key, tested_at] : end_.redis.last_tests(client.name)) {
-      const bool is_lock =
-          record_.beliefs.empty() ? end_.redis.is_conditional(key) : end_.keys.may_be_lock(key);
+    for (const auto& [key, tested_at] : end_.waits.last_tests(client.name)) {
+      const bool is_lock = record_.beliefs.empty() ? end_.waits.conditional_keys().contains(key)
+                                                   : end_.keys.may_be_lock(key);
       const auto grant = existing_.find(key);
       if (!is_lock || grant == existing_.end()) continue;
       if (others_progress_ && is_in_use(*grant->second, client)) continue;
@@ -88,7 +88,7 @@ class WaiterSearch {
       // Its own test created the key, or it is a holder that renews or checks its lock.
       if (own && (tested_at <= grant->second->at || holds_a_lock(client))) continue;
       if (tested_at > recently_) return "kept trying to acquire the Redis key " + key;
-      if (end_.redis.is_blocked(client.name)) {
+      if (end_.waits.is_blocked(client.name, end_.now, Protocol::redis)) {
         return "was blocked in Redis after it failed to acquire the key " + key;
       }
     }

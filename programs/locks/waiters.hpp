@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "checker/usage/lock_keys.hpp"
+#include "checker/usage/waits.hpp"
 #include "core/record.hpp"
-#include "programs/locks/lock_keys.hpp"
-#include "programs/locks/redis_watch.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep::locks {
@@ -25,8 +25,9 @@ struct UnfinishedClient {
 
 struct EndOfRun {
   const Record& record;  // before LockKeys::settle
-  const RedisWatch& redis;
+  const Waits& waits;
   const LockKeys& keys;
+  WorldTime now{};
   WorldTime recently{};       // what a client did after this, it is still doing
   WorldTime last_renewal{};   // the latest `holds` line
   bool prints_wants = false;  // then the programs say themselves when they wait

@@ -1,8 +1,11 @@
-// The part of WorkerCluster that supplies rivals, and that follows the waiters after the faults if
-// the programs print no `wants` lines. It writes the lines that they would have printed.
+// The part of WorkerCluster that supplies rivals, and that follows the waiters after the faults. If
+// the programs print no `wants` lines, it writes the lines that they would have printed.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <ranges>
 
+#include "checker/usage/abandoned_keys.hpp"
 #include "core/scenario.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
@@ -22,6 +25,29 @@ WorldTime end_of_last_hold(const Record& record, const std::string& client,
       end = std::max(end, hold.to);
   }
   return end;
+}
+
+/// Whether a client has lately asked for a lock after its last hold, which was before the faults
+/// ended. The holds of other locks must not end such a run, because this one may be stuck.
+bool has_unserved_attempt(const Waits& waits, const Record& record, WorldTime now) {
+  constexpr Duration longest_round_of_attempts = 10s;
+  std::map<std::string_view, WorldTime> free_since;
+  for (const Belief& hold : record.beliefs) {
+    WorldTime& since = free_since[hold.lock];
+    since = hold.from > record.healed_at ? never : std::max(since, hold.to);
+  }
+  const std::set<std::string> clients(record.processes.begin(), record.processes.end());
+  return std::ranges::any_of(waits.uses(), [&](const auto& use) {
+    const WorldTime since = std::max(free_since[use.first], now - longest_round_of_attempts);
+    return std::ranges::any_of(clients, [&](const std::string& client) {
+      const std::vector<const Event*> attempts = waits.attempts(client, use.first, since, now);
+      // A client that gets the key and reports no hold has found its job done.
+      return !attempts.empty() &&
+             std::ranges::none_of(attempts.back()->locks, [](const LockOperation& one) {
+               return one.kind == LockOperation::Kind::acquire && one.succeeded;
+             });
+    });
+  });
 }
 
 }  // namespace
@@ -45,7 +71,7 @@ bool WorkerCluster::run_after_faults(Duration) {
   const LockAttempts& saved = host_->scenario.programs.attempts;
   if (world_ == nullptr || saved.empty()) return false;
   // An edit of the program may have changed its requests since the scenario was saved.
-  waits_.emplace(events_.log(), joined(saved, learn_lock_uses(host_->record, events_.log())));
+  waits_.set_uses(joined(saved, learn_lock_uses(host_->record, events_.log())));
   follow_waiters();
   return false;
 }
@@ -64,28 +90,28 @@ std::optional<WorkerCluster::LearnedWait> WorkerCluster::wait_of(const Client& c
   const std::string& name = client.seen.name;
   const bool waits_for_file = programs_.activity_of(client.seen.node).waits_for_file_lock;
   const std::string* const file_lock =
-      waits_for_file ? lock_attempted_by(client.next_file_call, waits_->uses()) : nullptr;
+      waits_for_file ? lock_attempted_by(client.next_file_call, waits_.uses()) : nullptr;
   std::optional<LearnedWait> newest;
-  for (const auto& [lock, use] : waits_->uses()) {
+  for (const auto& [lock, use] : waits_.uses()) {
     const WorldTime since = std::max(client.started, end_of_last_hold(host_->record, name, lock));
     if (since == never) continue;
-    const std::vector<const Event*> attempts = waits_->attempts(name, lock, since, now());
+    const std::vector<const Event*> attempts = waits_.attempts(name, lock, since, now());
     // Peers that send datagrams show no attempts. The runs without faults show that they make some.
-    const bool is_invisible = use.attempts.empty() && waits_->uses().size() == 1 && awaits_hold();
+    const bool is_invisible = use.attempts.empty() && waits_.uses().size() == 1 && awaits_hold();
     if (file_lock == &lock || is_invisible) return LearnedWait{lock, since, now(), true};
     if (attempts.empty() || (newest && newest->last > attempts.back()->sent)) continue;
     newest = {lock, attempts.front()->sent, attempts.back()->sent, false};
   }
   if (!newest) return std::nullopt;
-  newest->is_blocked = waits_->is_blocked(name, now());
+  newest->is_blocked = waits_.is_blocked(name, now());
   const bool goes_on = newest->is_blocked || now() - newest->last < longest_time_between_attempts;
   return goes_on ? newest : std::nullopt;
 }
 
 void WorkerCluster::note_wait(Client& client, bool is_exiting) {
   using Kind = ProtocolMessage::Kind;
-  if (!waits_ || !client.session || kinds_seen_.contains(Kind::wants)) return;
-  waits_->catch_up();
+  if (!has_learned_waits() || !client.session || kinds_seen_.contains(Kind::wants)) return;
+  waits_.catch_up();
   sim::Node& node = world_->node(client.seen.node);
   const std::optional<LearnedWait> wait = wait_of(client);
   const auto give_up = [&] {
@@ -120,6 +146,63 @@ void WorkerCluster::stop_if_idle(const Client& client) {
                             finished_at(*last, log) <= now() - time_between_looks &&
                             !last->result.is_error();
   if (has_released) starvation_.stop(node);
+}
+
+std::vector<locks::UnfinishedClient> WorkerCluster::unfinished_clients() const {
+  std::vector<locks::UnfinishedClient> unfinished;
+  for (const auto& [node, client] : clients_) {
+    if (client.finished || world_ == nullptr) continue;
+    if (!world_->node(node).alive()) continue;
+    unfinished.push_back(client.seen);
+    if (client.session) {
+      const WorkerSession::Want want = client.session->oldest_want();
+      unfinished.back().wanted_lock = want.lock;
+      unfinished.back().wanted_since = want.since;
+    }
+    unfinished.back().activity = programs_.activity_of(node);
+  }
+  return unfinished;
+}
+
+LockKeys WorkerCluster::lock_keys() const {
+  waits_.catch_up();
+  return {host_->record, waits_.conditional_keys()};
+}
+
+std::vector<SuspectedWait> WorkerCluster::suspected_waits(const LockKeys& keys,
+                                                          WorldTime recently) const {
+  const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
+  return locks::find_waiters(
+      {host_->record, waits_, keys, now(), recently, last_holds_line_, prints_wants},
+      unfinished_clients());
+}
+
+bool WorkerCluster::has_unserved_waiter() const {
+  if (has_crashed_in_test()) return false;
+  if (awaits_hold()) return true;
+  const WorldTime healed = host_->record.healed_at;
+  // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
+  if (locks_.has_unserved_report(healed) && !unfinished_clients().empty()) return true;
+  const Record& record = host_->record;
+  if (has_learned_waits() && has_unserved_attempt(waits_, record, now())) return true;
+  if (!record.beliefs.empty() && !abandoned_keys(record, events_.log(), now()).empty()) return true;
+  const Duration lease = host_->scenario.lock_settings.duration("lease");
+  return !suspected_waits(lock_keys(), now() - lease).empty();
+}
+
+/// These clients may be starved or deadlocked, but the run cannot show it.
+void WorkerCluster::warn_about_waiting(const Record& record) {
+  if (!record.suspected_waits.empty() || record.beliefs.empty() || has_learned_waits()) return;
+  const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
+  const Belief& last = record.beliefs.back();
+  if (!locks::acquired_after_faults(record)) {
+    const bool is_held = std::ranges::count(record.beliefs, BeliefEnd::run_ended, &Belief::end) > 0;
+    if (clients.empty() || is_held || kinds_seen_.contains(ProtocolMessage::Kind::wants)) return;
+    problems_.warnings.push_back(fmt::format(
+        "no lock was acquired after {} s, although {} was still running. It may be idle or "
+        "deadlocked: print `wants` lines to find out",
+        to_text(last.from), clients.front().name));
+  }
 }
 
 }  // namespace lockstep::workers

@@ -33,7 +33,6 @@ bool begins_store_protocol(std::string_view bytes, bool is_from_server) {
 
 void WorkerCluster::record_events() {
   events_.role_of = [this](NodeId node) { return role_of(node); };
-  events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
   programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
     if (end.peer != env.id()) last_connects_[env.id()] = now();
     slow_run_.on_activity(now());

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checker/usage/abandoned_keys.hpp"
 #include "checker/usage/holders.hpp"
+#include "checker/usage/lock_keys.hpp"
 #include "checker/usage/unread_event.hpp"
 #include "core/cancellation.hpp"
 #include "core/cut.hpp"
@@ -15,7 +15,6 @@
 #include "env/signal.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "formats/wording/program_error.hpp"
-#include "programs/locks/lock_keys.hpp"
 #include "programs/sandbox/open_files.hpp"
 #include "programs/workers/http_resource.hpp"
 #include "programs/workers/simulated_redis.hpp"
@@ -78,29 +77,6 @@ void add_unread_requests(const EventLog& log, std::vector<std::string>& warnings
     if (parts.size() < most_unread_parts && parts.insert(part).second)
       warnings.push_back("Lockstep did not see " + part);
   }
-}
-
-/// Whether a client has lately asked for a lock after its last hold, which was before the faults
-/// ended. The holds of other locks must not end such a run, because this one may be stuck.
-bool has_unserved_attempt(const Waits& waits, const Record& record, WorldTime now) {
-  constexpr Duration longest_round_of_attempts = 10s;
-  std::map<std::string_view, WorldTime> free_since;
-  for (const Belief& hold : record.beliefs) {
-    WorldTime& since = free_since[hold.lock];
-    since = hold.from > record.healed_at ? never : std::max(since, hold.to);
-  }
-  const std::set<std::string> clients(record.processes.begin(), record.processes.end());
-  return std::ranges::any_of(waits.uses(), [&](const auto& use) {
-    const WorldTime since = std::max(free_since[use.first], now - longest_round_of_attempts);
-    return std::ranges::any_of(clients, [&](const std::string& client) {
-      const std::vector<const Event*> attempts = waits.attempts(client, use.first, since, now);
-      // A client that gets the key and reports no hold has found its job done.
-      return !attempts.empty() &&
-             std::ranges::none_of(attempts.back()->locks, [](const LockOperation& one) {
-               return one.kind == LockOperation::Kind::acquire && one.succeeded;
-             });
-    });
-  });
 }
 
 }  // namespace
@@ -342,53 +318,12 @@ WorldTime WorkerCluster::now() const {
   return world_ == nullptr ? WorldTime{} : world_->now();
 }
 
-std::vector<locks::UnfinishedClient> WorkerCluster::unfinished_clients() const {
-  std::vector<locks::UnfinishedClient> unfinished;
-  for (const auto& [node, client] : clients_) {
-    if (client.finished || world_ == nullptr) continue;
-    if (!world_->node(node).alive()) continue;
-    unfinished.push_back(client.seen);
-    if (client.session) {
-      const WorkerSession::Want want = client.session->oldest_want();
-      unfinished.back().wanted_lock = want.lock;
-      unfinished.back().wanted_since = want.since;
-    }
-    unfinished.back().activity = programs_.activity_of(node);
-  }
-  return unfinished;
-}
-
-locks::LockKeys WorkerCluster::lock_keys() const {
-  return {host_->record, [this](const std::string& key) { return redis_.is_conditional(key); }};
-}
-
-std::vector<SuspectedWait> WorkerCluster::suspected_waits(const locks::LockKeys& keys,
-                                                          WorldTime recently) const {
-  const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
-  return locks::find_waiters(
-      {host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
-      unfinished_clients());
-}
-
-bool WorkerCluster::has_unserved_waiter() const {
-  if (has_crashed_in_test()) return false;
-  if (awaits_hold()) return true;
-  const WorldTime healed = host_->record.healed_at;
-  // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
-  if (locks_.has_unserved_report(healed) && !unfinished_clients().empty()) return true;
-  const Record& record = host_->record;
-  if (waits_ && has_unserved_attempt(*waits_, record, now())) return true;
-  if (!record.beliefs.empty() && !abandoned_keys(record, events_.log(), now()).empty()) return true;
-  const Duration lease = host_->scenario.lock_settings.duration("lease");
-  return !suspected_waits(lock_keys(), now() - lease).empty();
-}
-
 void WorkerCluster::leave(Record& record) {
   if (const Result<void> room = programs::check_open_files(); !room)
     programs_.give_up(room.error().text);
   if (CancellationScope::is_cancelled() || !undecided().empty()) slow_run_.on_cut_short(now());
   resource_.settle(record);
-  const locks::LockKeys keys = lock_keys();
+  const LockKeys keys = lock_keys();
   const WorldTime healed = record.healed_at;
   if (healed != WorldTime{} && now() > healed) {
     record.suspected_waits = suspected_waits(keys, healed + (now() - healed) / 2);
@@ -451,7 +386,7 @@ void WorkerCluster::collect_problems(const Record& record) {
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
   const bool is_stuck = ((kinds_seen_.contains(ProtocolMessage::Kind::wants) ||
-                          (waits_ && !record.history.empty())) &&
+                          (has_learned_waits() && !record.history.empty())) &&
                          has_unserved_waiter()) ||
                         (application.is_deployment && !record.history.empty());
   problems_.has_nothing_to_check = nothing_happened && !is_stuck && application.is_deployment;
@@ -471,21 +406,6 @@ void WorkerCluster::collect_problems(const Record& record) {
   warn_about_output();
   if (!nothing_happened && problems_.distrust.empty() && application.inferred.empty())
     warn_about_waiting(record);
-}
-
-/// These clients may be starved or deadlocked, but the run cannot show it.
-void WorkerCluster::warn_about_waiting(const Record& record) {
-  if (!record.suspected_waits.empty() || record.beliefs.empty() || waits_) return;
-  const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
-  const Belief& last = record.beliefs.back();
-  if (!locks::acquired_after_faults(record)) {
-    const bool is_held = std::ranges::count(record.beliefs, BeliefEnd::run_ended, &Belief::end) > 0;
-    if (clients.empty() || is_held || kinds_seen_.contains(ProtocolMessage::Kind::wants)) return;
-    problems_.warnings.push_back(fmt::format(
-        "no lock was acquired after {} s, although {} was still running. It may be idle or "
-        "deadlocked: print `wants` lines to find out",
-        to_text(last.from), clients.front().name));
-  }
 }
 
 void WorkerCluster::warn_about_output() {

@@ -13,7 +13,6 @@
 #include "programs/events/point_watch.hpp"
 #include "programs/events/recorder.hpp"
 #include "programs/locks/permit_count.hpp"
-#include "programs/locks/redis_watch.hpp"
 #include "programs/locks/starvation_check.hpp"
 #include "programs/locks/waiters.hpp"
 #include "programs/program.hpp"
@@ -130,6 +129,7 @@ class WorkerCluster : public Guests {
   Task<bool> wait_until_needed(Env& env);
   /// Whether the lock has yet to show that it works after the faults.
   bool awaits_hold() const;
+  bool has_learned_waits() const { return !waits_.uses().empty(); }  // only after the faults
   void follow_waiters();
   std::optional<LearnedWait> wait_of(const Client& client) const;
   void note_wait(Client& client, bool is_exiting);
@@ -154,8 +154,8 @@ class WorkerCluster : public Guests {
   bool had_contact(const Env& client, WorldTime since) const;
   WorkerSession* session_of(NodeId client) const;
   std::vector<locks::UnfinishedClient> unfinished_clients() const;
-  locks::LockKeys lock_keys() const;
-  std::vector<SuspectedWait> suspected_waits(const locks::LockKeys& keys, WorldTime recently) const;
+  LockKeys lock_keys() const;
+  std::vector<SuspectedWait> suspected_waits(const LockKeys& keys, WorldTime recently) const;
   void collect_problems(const Record& record);
   void warn_about_waiting(const Record& record);
   void warn_about_output();
@@ -169,14 +169,13 @@ class WorkerCluster : public Guests {
   std::map<NodeId, Client> clients_;
   std::map<NodeId, Client> holding_servers_;
   std::optional<RivalSupply> rivals_;
-  std::optional<Waits> waits_;  // only after the faults
+  mutable Waits waits_{events_.log(), {}};  // It reads the log only when it is asked.
   locks::LockWatch locks_;
   locks::StarvationCheck starvation_{locks_};
   locks::PermitCount permit_count_{locks_};
   std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
   std::map<std::string, std::string> logs_;  // by node
-  locks::RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;
   std::map<NodeId, TightLoopCheck> loops_;

@@ -3,19 +3,18 @@
 // so only behavior counts: a lock's key is the one that its holders create, by a conditional write,
 // before they report their holds.
 
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
 
 #include "core/record.hpp"
 
-namespace lockstep::locks {
+namespace lockstep {
 
 class LockKeys {
  public:
   /// `record.service` has the changes of all keys, and each belief has an owner value of its own.
-  LockKeys(const Record& record, const std::function<bool(const std::string&)>& is_conditional);
+  LockKeys(const Record& record, const std::set<std::string>& conditional_keys);
 
   /// Whether the key behaves like that of a lock, even if other keys do too.
   bool may_be_lock(const std::string& key) const { return possible_.contains(key); }
@@ -30,4 +29,4 @@ class LockKeys {
   std::map<std::string, std::string> owners_;  // the service's owner values, by provisional ones
 };
 
-}  // namespace lockstep::locks
+}  // namespace lockstep

@@ -1,4 +1,4 @@
-#include "programs/locks/lock_keys.hpp"
+#include "checker/usage/lock_keys.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 
 #include "checker/usage/holders.hpp"
 
-namespace lockstep::locks {
+namespace lockstep {
 namespace {
 
 using KeySet = std::set<std::string>;
@@ -16,15 +16,16 @@ using KeysByLock = std::map<std::string, KeySet>;
 /// For each belief, the keys that its process created since its previous hold of that lock began,
 /// and has not deleted itself. A key that has expired still counts, because the process may have
 /// been paused before it reported the hold.
-std::vector<ValuesByKey> created_before_holds(
-    const Record& record, const std::function<bool(const std::string&)>& is_conditional) {
+std::vector<ValuesByKey> created_before_holds(const Record& record,
+                                              const KeySet& conditional_keys) {
   std::vector<ValuesByKey> created;
   std::map<std::int64_t, std::map<std::string, const ServiceEvent*>> own;  // by process and key
   std::map<std::pair<std::int64_t, std::string>, WorldTime> previous_hold;
   auto next = record.service.begin();
   for (const Belief& belief : record.beliefs) {
     for (; next != record.service.end() && next->at <= belief.from; ++next) {
-      if (next->by < 0 || next->by != next->holder || !is_conditional(next->lock)) continue;
+      if (next->by < 0 || next->by != next->holder || !conditional_keys.contains(next->lock))
+        continue;
       if (next->change == GrantChange::granted) own[next->by][next->lock] = &*next;
       if (next->change == GrantChange::released) own[next->by].erase(next->lock);
     }
@@ -121,9 +122,8 @@ std::vector<const ServiceEvent*> kept_grants(const Record& record,
 
 }  // namespace
 
-LockKeys::LockKeys(const Record& record,
-                   const std::function<bool(const std::string&)>& is_conditional) {
-  std::vector<ValuesByKey> created = created_before_holds(record, is_conditional);
+LockKeys::LockKeys(const Record& record, const KeySet& conditional_keys) {
+  std::vector<ValuesByKey> created = created_before_holds(record, conditional_keys);
   KeysByLock candidates = keys_of_all_holds(record, created);
   for (const auto& [lock, keys] : candidates) possible_.insert(keys.begin(), keys.end());
   remove_keys_of_other_locks(candidates);
@@ -167,4 +167,4 @@ void LockKeys::settle(Record& record) const {
   for (Op& op : record.history) op.owner = service_owner(op.owner);
 }
 
-}  // namespace lockstep::locks
+}  // namespace lockstep
