@@ -1,13 +1,11 @@
 #include "harness/directed/races/race_plan.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <span>
-#include <tuple>
 
 #include "core/sorting.hpp"
+#include "harness/directed/races/branches.hpp"
 #include "harness/directed/races/minor_data.hpp"
 #include "harness/directed/races/rivals.hpp"
 #include "harness/directed/races/shared_rows.hpp"
@@ -15,15 +13,7 @@
 namespace lockstep::directed {
 namespace {
 
-/// A small batch spends much of its time on starting the programs, but a small plan needs several
-/// too.
-constexpr std::uint64_t least_experiments_per_batch = 16;
-constexpr std::uint64_t most_experiments_per_batch = 80;
-constexpr std::uint64_t wanted_batches = 8;
-constexpr std::size_t serial_experiments = 3;
 constexpr std::size_t most_triples_of_unit = 2;
-/// The races of a rare branch that needs more flows come last.
-constexpr std::size_t most_flows_of_shared_state = 8;
 
 /// The races of two different units, from the most to the least likely to do damage.
 enum class PairRank : std::uint8_t { two_writers, with_reader, rare_branch, only_bookkeeping };
@@ -31,113 +21,48 @@ enum class PairRank : std::uint8_t { two_writers, with_reader, rare_branch, only
 class RacePlanner {
  public:
   RacePlanner(const Flows& flows, const Recording& recording, bool compares_data)
-      : flows_(flows), compares_data_(compares_data) {
-    for (const Example& example : recording.examples) {
-      if (unit_of(example).is_job() && !example.summary.has_succeeded) continue;
-      const auto [known, is_new] =
-          branch_numbers_.try_emplace(branch_of(example), branches_.size());
-      if (is_new) branches_.emplace_back();
-      branches_[known->second].push_back(&example);
-    }
-    find_main_branches();
-    for (const Example& unit : recording.further_units) add_further_unit(unit);
-  }
+      : flows_(flows), compares_data_(compares_data), branches_(flows, recording), list_(flows) {}
 
-  void add_saved(const SavedRace& saved, std::size_t number) {
-    Order order = order_in(saved.scenario);
-    if (order.rivals == 0) return;
-    order.units.resize(order.stopped + order.rivals + 1);
-    order.compared_from = order.stopped;
-    order.late_work = std::max(order.late_work.value_or(0s), flows_.late_work);
-    // The search finds out again whether a longer stop stays within today's leases.
-    order.longest_stop = std::min(order.longest_stop, flows_.order_of({}).longest_stop);
-    Race& race = add(with_order(saved.scenario, without_stop(order)), 2, saved.name);
-    race.stops_everywhere = order.units[order.stopped].node == order.units.back().node;
-    race.stops_only_first = order.rivals > 1;
-    race.saved = number;
-  }
-
-  RacePlan plan() && {
-    const std::size_t first_unsaved = groups_.size();
-    for (const Variants& branch : branches_) add_races_with_itself(branch);
-    for (const Variants& branch : branches_) {
+  RacePlan plan(const std::vector<SavedRace>& saved) && {
+    for (std::size_t i = 0; i < saved.size(); ++i) list_.add_saved(saved[i], i);
+    const std::size_t first_unsaved = list_.groups().size();
+    for (const Variants& branch : branches_.all()) add_races_with_itself(branch);
+    for (const Variants& branch : branches_.all()) {
       for (const Example* example : branch) add_race_with_cause(*example);
     }
-    const std::size_t first_pair = groups_.size();
-    std::vector<const Variants*> paired = main_;
-    paired.insert(paired.end(), rare_.begin(), rare_.end());
-    for (std::size_t a = 0; a < main_.size(); ++a) {
-      for (std::size_t b = a + 1; b < main_.size(); ++b) add_pair(*main_[a], *main_[b], false);
+    const std::size_t first_pair = list_.groups().size();
+    std::vector<const Variants*> paired = branches_.main();
+    paired.insert(paired.end(), branches_.rare().begin(), branches_.rare().end());
+    for (std::size_t a = 0; a < branches_.main().size(); ++a) {
+      for (std::size_t b = a + 1; b < branches_.main().size(); ++b)
+        add_pair(*branches_.main()[a], *branches_.main()[b], false);
     }
-    for (std::size_t b = main_.size(); b < paired.size(); ++b) {
+    for (std::size_t b = branches_.main().size(); b < paired.size(); ++b) {
       for (std::size_t a = 0; a < b; ++a) add_pair(*paired[a], *paired[b], true);
     }
-    std::span pairs = std::span(groups_).subspan(first_pair);
-    sort_stably_by(pairs, [this](const RaceGroup& group) { return ranks_.at(group.name); });
+    list_.sort_from(first_pair, [this](const RaceGroup& group) { return ranks_.at(group.name); });
     put_likely_recorded_races_first(first_unsaved, first_pair);
-    numbers_.clear();
-    for (std::size_t i = 0; i < groups_.size(); ++i) numbers_[groups_[i].name] = i;
     add_pairs_on_shared_rows();
-    for (const Variants* branch : main_) add_race_after_other_loads(*branch->front());
-    for (const Variants* branch : main_) add_races_of_series(*branch->front());
-    for (const Variants* branch : main_) add_race_on_memory(*branch);
+    for (const Variants* branch : branches_.main()) add_race_after_other_loads(*branch->front());
+    for (const Variants* branch : branches_.main()) add_races_of_series(*branch->front());
+    for (const Variants* branch : branches_.main()) add_race_on_memory(*branch);
     for (const Variants* branch : paired) add_races_with_jobs(*branch->front());
-    for (const Variants* branch : main_) add_triples(*branch->front());
-    find_lone_writers();
-    const std::uint64_t experiments_per_batch =
-        std::clamp(expected_experiments(groups_) / wanted_batches, least_experiments_per_batch,
-                   most_experiments_per_batch);
-    for (std::size_t i = 0; i < groups_.size(); ++i) {
-      if (plan_.batches.empty() ||
-          expected_experiments(plan_.batches.back()) >= experiments_per_batch)
-        plan_.batches.emplace_back();
-      groups_[i].number = i;
-      plan_.batches.back().push_back(std::move(groups_[i]));
-    }
-    return std::move(plan_);
+    for (const Variants* branch : branches_.main()) add_triples(*branch->front());
+    return {list_.take_batches(), lone_writers()};
   }
 
  private:
   OrderedUnit unit_of(const Example& example) const { return directed::unit_of(flows_, example); }
 
-  /// The recorded requests to one endpoint are variants of each other.
-  std::tuple<std::size_t, std::size_t, std::string> branch_of(const Example& example) const {
-    const UnitSummary& summary = example.summary;
-    if (!flows_.is_recorded(example.request))
-      return {example.request.load, example.position,
-              fmt::format("{}\n{}", summary.kind, fmt::join(summary.loops, "\n"))};
-    return {0, example.position,
-            fmt::format("{} {} {}", flows_.name_of(example.request), summary.status,
-                        fmt::join(summary.changes, " "))};
-  }
-
-  /// The main branches are the first of each unit that succeeds, and each further one that changes
-  /// other data. A recorded request has only a few, in each of which somebody has tried something
-  /// else. A request that is refused in every serial order may get through in a race.
-  void find_main_branches() {
-    std::map<std::string, std::set<std::string>> changes;  // by the unit's name
-    for (const Variants& branch : branches_) {
-      const Example& first = *branch.front();
-      if (!first.summary.has_succeeded) {
-        if (!first.summary.statements.empty()) rare_.push_back(&branch);
-        continue;
-      }
-      const auto [known, is_new] = changes.try_emplace(flows_.name_of(unit_of(first)));
-      const bool is_main = is_new || flows_.is_recorded(unit_of(first)) ||
-                           (!std::ranges::includes(known->second, first.summary.changes) &&
-                            first.state.size() <= most_flows_of_shared_state);
-      if (is_main) known->second.insert(first.summary.changes.begin(), first.summary.changes.end());
-      (is_main ? main_ : rare_).push_back(&branch);
-    }
-  }
-
-  void find_lone_writers() {
-    for (const Variants& branch : branches_) {
+  std::set<std::string> lone_writers() const {
+    std::set<std::string> names;
+    for (const Variants& branch : branches_.all()) {
       const OrderedUnit unit = unit_of(*branch.front());
       if (!unit.is_job() && !branch.front()->summary.changes.empty() &&
-          !raced_loads_.contains(unit.load) && !flows_.is_recorded(unit))
-        plan_.lone_writers.insert(flows_.name_of(unit));
+          !list_.has_load(unit.load) && !flows_.is_recorded(unit))
+        names.insert(flows_.name_of(unit));
     }
+    return names;
   }
 
   /// A recording has many variants of a request, and a thousand pairs. Two writes to the same path
@@ -145,58 +70,14 @@ class RacePlanner {
   void put_likely_recorded_races_first(std::size_t first, std::size_t first_pair) {
     if (on_one_path_.empty()) return;
     std::map<std::string, std::uint64_t> costs;
-    for (std::size_t i = first; i < groups_.size(); ++i) {
-      if (i < first_pair || on_one_path_.contains(groups_[i].name))
-        costs[groups_[i].name] = expected_experiments({groups_[i]});
+    for (std::size_t i = first; i < list_.groups().size(); ++i) {
+      const RaceGroup& group = list_.groups()[i];
+      if (i < first_pair || on_one_path_.contains(group.name))
+        costs[group.name] = expected_experiments({group});
     }
-    std::span groups = std::span(groups_).subspan(first);
-    sort_stably_by(groups, [&](const RaceGroup& group) {
+    list_.sort_from(first, [&](const RaceGroup& group) {
       return costs.contains(group.name) ? costs.at(group.name) : UINT64_MAX;
     });
-  }
-
-  Order with_rivals_elsewhere(Order order) const {
-    for (OrderedUnit& rival : std::span(order.units).subspan(order.compared_from + 1)) {
-      if (!rival.is_job()) rival.node = flows_.replicas_for(rival).back();
-    }
-    return order;
-  }
-
-  /// The rivals go to another replica than the first unit. Returns null if it has added no race.
-  Race* add(std::optional<Order> order, std::size_t stops, bool stops_only_first,
-            bool is_of_one_kind = false) {
-    if (!order) return nullptr;
-    const OrderedUnit& first = order->units[order->compared_from];
-    for (const OrderedUnit& rival : std::span(order->units).subspan(order->compared_from + 1)) {
-      if (rival.is_job() && rival == first && flows_.replicas_for(rival).size() < 2) return nullptr;
-    }
-    order = with_rivals_elsewhere(*order);
-    const Scenario scenario = flows_.scenario_of(*order);
-    if (!planned_.insert(*with_order({}, *order).programs.order).second) return nullptr;
-    for (const OrderedUnit& unit : std::span(order->units).subspan(order->compared_from))
-      raced_loads_.insert(unit.load);
-    Race& race = add(scenario, stops);
-    race.stops_only_first = stops_only_first;
-    race.is_of_one_kind = is_of_one_kind;
-    return &race;
-  }
-
-  std::string name_of_group(const Order& order) const {
-    std::vector<std::string> names;
-    for (const OrderedUnit& unit : std::span(order.units).subspan(order.compared_from))
-      names.push_back(flows_.name_of(unit));
-    std::ranges::sort(names);
-    if (names.size() == 2 && names[0] == names[1]) names[1] = "itself";
-    return fmt::format("{} with {}", names.front(),
-                       fmt::join(std::span(names).subspan(1), " and "));
-  }
-
-  Race& add(const Scenario& scenario, std::size_t stops, const std::string& name = {}) {
-    last_name_ = name.empty() ? name_of_group(order_in(scenario)) : name;
-    const auto [known, is_new] = numbers_.try_emplace(last_name_, groups_.size());
-    if (is_new) groups_.push_back({last_name_});
-    return groups_[known->second].races.emplace_back(
-        Race{.scenario = scenario, .expected_experiments = serial_experiments + stops});
   }
 
   /// The same bytes twice, or two workers with one job.
@@ -206,25 +87,25 @@ class RacePlanner {
     if (!is_job && (!compares_data_ || !load.differs_by_request || load.senders < 2)) return;
     std::optional<Order> order = order_for(flows_, {example});
     order->units.emplace_back(OrderedUnit(order->units.back())).is_repeat = !is_job;
-    add(order, stops_between(example, example) / 2, true, true);
+    list_.add(order, stops_between(example, example) / 2, true, true);
   }
 
   void add_races_with_itself(const Variants& branch) {
     const Example& first = *branch.front();
     const bool is_recorded = flows_.is_recorded(first.request);
     if (!first.summary.footprint.writes() &&
-        (is_recorded || std::ranges::count(main_, &branch) == 0))
+        (is_recorded || std::ranges::count(branches_.main(), &branch) == 0))
       return;
     Race* const race =
-        add(order_for(flows_, {first, first}), stops_between(first, first) / 2, true, true);
+        list_.add(order_for(flows_, {first, first}), stops_between(first, first) / 2, true, true);
     note_shape_of_own_race(first);
     if (race != nullptr) race->must_succeed = first.summary.has_succeeded && first.position == 0;
     if (stops_between(first, first) == 0 && !is_recorded) return;
     add_repeat(first);
     for (const Example* other : std::span(branch).subspan(is_recorded ? 1 : branch.size())) {
-      add(order_for(flows_, {*other, *other}), stops_between(*other, *other) / 2, true, true);
-      add(order_for(flows_, {first, *other}), stops_between(first, *other, RowMatch::any_rows),
-          false);
+      list_.add(order_for(flows_, {*other, *other}), stops_between(*other, *other) / 2, true, true);
+      list_.add(order_for(flows_, {first, *other}),
+                stops_between(first, *other, RowMatch::any_rows), false);
     }
     // An ID may be an argument, such as an amount, and then any two may be the wrong ones.
     for (std::size_t b = 1; b < branch.size(); ++b) {
@@ -232,10 +113,11 @@ class RacePlanner {
         const std::size_t stops = stops_between(*earlier, *branch[b]);
         if (earlier->request.id == branch[b]->request.id || stops == 0) continue;
         shapes_.insert(shape_of(*earlier, *branch[b]));
-        add(order_for(flows_, {*earlier, *branch[b]}), stops, false);
+        list_.add(order_for(flows_, {*earlier, *branch[b]}), stops, false);
       }
     }
-    if (!is_recorded && std::ranges::count(main_, &branch) > 0) add_race_with_other_id(branch);
+    if (!is_recorded && std::ranges::count(branches_.main(), &branch) > 0)
+      add_race_with_other_id(branch);
   }
 
   /// One ID may have used up what all compete for, so that no other has taken this branch.
@@ -248,7 +130,7 @@ class RacePlanner {
     if (ids < 2 || !std::ranges::all_of(branch, has_first_id)) return;
     Example other = first;
     other.request.id = first.request.id % ids + 1;
-    add(order_for(flows_, {first, other}), stops_between(first, first), false);
+    list_.add(order_for(flows_, {first, other}), stops_between(first, first), false);
   }
 
   /// Both run in the state before the cause, such as that with one free place.
@@ -261,7 +143,7 @@ class RacePlanner {
         is_alike ? stops_between(*cause, *cause) : stops_between(*cause, example);
     if (stops == 0 && !(is_alike && stops_between(*cause, example) > 0)) return;
     const bool is_symmetric = is_alike && cause->request.id == example.request.id;
-    add(order_for(flows_, {*cause, example}), stops, is_symmetric, is_alike);
+    list_.add(order_for(flows_, {*cause, example}), stops, is_symmetric, is_alike);
     if (is_alike) add_repeat(*cause);
   }
 
@@ -296,45 +178,38 @@ class RacePlanner {
     if (pair.empty()) return;
     if (!is_recorded) shapes_.insert(shape_of(pair[0], pair[1]));
     const PairRank rank = rank_of(pair, is_rare);
-    if ((rank == PairRank::only_bookkeeping && only_refresh_alike(pair[0], pair[1])) ||
-        add(order_for(flows_, pair), stops_between(pair[0], pair[1], RowMatch::any_rows), false) ==
-            nullptr)
+    if (rank == PairRank::only_bookkeeping && only_refresh_alike(pair[0], pair[1])) return;
+    const std::optional<Order> order = order_for(flows_, pair);
+    if (list_.add(order, stops_between(pair[0], pair[1], RowMatch::any_rows), false) == nullptr)
       return;
-    PairRank& known = ranks_.try_emplace(last_name_, rank).first->second;
+    const std::string group = list_.name_of_group(*order);
+    PairRank& known = ranks_.try_emplace(group, rank).first->second;
     known = std::min(known, rank);
     const auto path_of = [this](const Example& example) {
       const std::string name = flows_.name_of(example.request);
       return name.substr(name.find(' ') + 1);
     };
     if (is_recorded && rank == PairRank::two_writers && path_of(pair[0]) == path_of(pair[1]))
-      on_one_path_.insert(last_name_);
+      on_one_path_.insert(group);
   }
 
   UnitOfBranch with_branch(const Example& example) const {
-    return {&example.summary.footprint, branch_numbers_.at(branch_of(example))};
+    return {&example.summary.footprint, branches_.number_of(example)};
   }
 
   ConflictShape shape_of(const Example& one, const Example& other) const {
     return conflict_shape_of(with_branch(one), with_branch(other));
   }
 
-  /// It gets the state of its branch's example, for its own ID.
-  void add_further_unit(const Example& unit) {
-    const auto branch = branch_numbers_.find(branch_of(unit));
-    if (branch == branch_numbers_.end() || unit_of(unit).is_job()) return;
-    const Example& first = *branches_[branch->second].front();
-    further_units_.emplace_back(unit).state = aimed_at(flows_, first, unit).value_or(first).state;
-  }
-
   /// Its rival is the next request of its load with the same ID.
   void note_shape_of_own_race(const Example& first) {
-    const auto next = std::ranges::find_if(further_units_, [&](const Example& one) {
-      return branch_of(one) == branch_of(first) && one.request.id == first.request.id &&
-             one.request.request > first.request.request;
+    const auto next = std::ranges::find_if(branches_.further_units(), [&](const Example& one) {
+      return branches_.number_of(one) == branches_.number_of(first) &&
+             one.request.id == first.request.id && one.request.request > first.request.request;
     });
     if (!flows_.load_of(first.request).differs_by_request) {
       shapes_.insert(shape_of(first, first));
-    } else if (next != further_units_.end()) {
+    } else if (next != branches_.further_units().end()) {
       shapes_.insert(shape_of(first, *next));
     }
   }
@@ -342,19 +217,19 @@ class RacePlanner {
   /// One race for each further way in which two written requests conflict.
   void add_pairs_on_shared_rows() {
     Variants all;
-    for (const Variants& branch : branches_) {
+    for (const Variants& branch : branches_.all()) {
       std::ranges::copy_if(branch, std::back_inserter(all), [this](const Example* one) {
         return !flows_.is_recorded(one->request) && !unit_of(*one).is_job();
       });
     }
-    for (const Example& unit : further_units_) all.push_back(&unit);
+    for (const Example& unit : branches_.further_units()) all.push_back(&unit);
     std::vector<UnitOfBranch> units;
     for (const Example* one : all) units.push_back(with_branch(*one));
     for (const auto& [a, b] : pairs_on_shared_rows(units)) {
       const std::size_t stops = stops_between(*all[a], *all[b]);
       if (stops > 0 && !is_same_flow(all[a]->request, all[b]->request) &&
           shapes_.insert(conflict_shape_of(units[a], units[b])).second)
-        add(order_for(flows_, {*all[a], *all[b]}), stops, false);
+        list_.add(order_for(flows_, {*all[a], *all[b]}), stops, false);
     }
   }
 
@@ -363,7 +238,7 @@ class RacePlanner {
     if (unit.summary.changes.empty()) return;
     const bool is_recorded = flows_.is_recorded(unit.request);
     const std::size_t known = unit.state.size();
-    for (const Variants* branch : main_) {
+    for (const Variants* branch : branches_.main()) {
       const Example other = aimed_at(flows_, *branch->front(), unit).value_or(*branch->front());
       const bool comes_before = is_recorded ? other.request.load < unit.request.load
                                             : other.request.load != unit.request.load;
@@ -383,13 +258,13 @@ class RacePlanner {
     }
     const std::size_t stops = stops_between(unit, unit) / 2;
     if (unit.state.size() > known && stops > 0)
-      add(order_for(flows_, {unit, unit}), stops, true, true);
+      list_.add(order_for(flows_, {unit, unit}), stops, true, true);
   }
 
   /// A step may send back what an earlier one has read, as the form of an editor does.
   void add_races_of_series(const Example& step) {
     if (!compares_data_ || unit_of(step).step < 2 || step.summary.changes.empty()) return;
-    for (const Variants* branch : main_) {
+    for (const Variants* branch : branches_.main()) {
       const Example rival = aimed_at(flows_, *branch->front(), step).value_or(*branch->front());
       if (unit_of(rival).is_job() || rival.summary.changes.empty() || !meets_series_of(step, rival))
         continue;
@@ -398,13 +273,13 @@ class RacePlanner {
       std::optional<Order> order = order_for(flows_, pair);
       if (!order) continue;
       for (OrderedUnit& unit : std::span(order->units).subspan(order->compared_from)) unit.step = 0;
-      add(order, 1, true);
+      list_.add(order, 1, true);
     }
   }
 
   /// Whether the rival writes what a step before this one may use.
   bool meets_series_of(const Example& step, const Example& rival) const {
-    return std::ranges::any_of(branches_, [&](const Variants& branch) {
+    return std::ranges::any_of(branches_.all(), [&](const Variants& branch) {
       const Example& earlier = *branch.front();
       return earlier.request.load == step.request.load && earlier.position < step.position &&
              weight_of_pair(earlier, rival, RowMatch::any_rows) > 0;
@@ -425,25 +300,19 @@ class RacePlanner {
     if (other == branch.end() || unit_of(first).is_job()) return;
     const std::optional<Order> order = order_for(flows_, {first, **other});
     if (!order) return;
-    add(order, statements, true);
-    planned_race(*order).stops_everywhere = true;
-  }
-
-  Race& planned_race(const Order& order) {
-    std::vector<Race>& races = groups_[numbers_.at(name_of_group(order))].races;
-    return *std::ranges::find(races, flows_.scenario_of(with_rivals_elsewhere(order)),
-                              &Race::scenario);
+    list_.add(order, statements, true);
+    list_.race_of(*order).stops_everywhere = true;
   }
 
   /// A job can begin while its own request is still open, or follow a rival at once.
   void add_races_with_jobs(const Example& unit) {
-    for (const Variants* branch : main_) {
+    for (const Variants* branch : branches_.main()) {
       const Example& job = *branch->front();
       if (!unit_of(job).is_job() || flows_.load_of(job.request).steps.size() > 1) continue;
-      const auto request = std::ranges::find_if(branches_, [&](const Variants& one) {
+      const auto request = std::ranges::find_if(branches_.all(), [&](const Variants& one) {
         return one.front()->request == job.request && one.front()->position == 0;
       });
-      if (request == branches_.end()) continue;
+      if (request == branches_.all().end()) continue;
       const std::size_t stops =
           stops_of(unit.summary.footprint,
                    {request->front()->summary.footprint, job.summary.footprint})
@@ -451,10 +320,10 @@ class RacePlanner {
       if (stops == 0) continue;
       std::optional<Order> order = order_for(flows_, {unit});
       order->units.push_back(unit_of(job));
-      if (request->front() == &unit) add(order, stops, true);
+      if (request->front() == &unit) list_.add(order, stops, true);
       order = order_for(flows_, {unit, *request->front()});
       if (order) order->units.push_back(unit_of(job));
-      add(order, stops + serial_experiments, true);
+      list_.add(order, stops + serial_experiments, true);
     }
   }
 
@@ -462,7 +331,7 @@ class RacePlanner {
   void add_triples(const Example& unit) {
     if (flows_.is_recorded(unit.request) && !main_footprint_of(unit).writes()) return;
     std::vector<std::pair<const Example*, std::size_t>> rivals;
-    for (const Variants* branch : main_) {
+    for (const Variants* branch : branches_.main()) {
       const Example& rival = *branch->front();
       const std::vector<std::size_t> places =
           conflicts_of(main_footprint_of(unit), {main_footprint_of(rival)});
@@ -476,44 +345,25 @@ class RacePlanner {
             conflicts_of(main_footprint_of(*early), {main_footprint_of(*late)}).empty())
           continue;
         if (++count <= most_triples_of_unit)
-          add(order_for(flows_, {unit, *early, *late}), 1 + serial_experiments, true);
+          list_.add(order_for(flows_, {unit, *early, *late}), 1 + serial_experiments, true);
       }
     }
   }
 
   const Flows& flows_;
   const bool compares_data_;
-  std::vector<Variants> branches_;
-  std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> branch_numbers_;
-  std::vector<Example> further_units_;
-  std::set<ConflictShape> shapes_;  // of the planned races of written loads
-  std::vector<const Variants*> main_;
-  std::vector<const Variants*> rare_;
-  std::vector<RaceGroup> groups_;
-  std::map<std::string, std::size_t> numbers_;  // of the groups, by name
-  std::set<Order> planned_;
+  const Branches branches_;
+  RaceList list_;
+  std::set<ConflictShape> shapes_;         // of the planned races of written loads
   std::map<std::string, PairRank> ranks_;  // of the groups with two different units
-  std::set<std::size_t> raced_loads_;
   std::set<std::string> on_one_path_;
-  std::string last_name_;
-  RacePlan plan_;
 };
 
 }  // namespace
 
-std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch) {
-  std::uint64_t count = 0;
-  for (const RaceGroup& group : batch) {
-    for (const Race& race : group.races) count += race.expected_experiments;
-  }
-  return count;
-}
-
 RacePlan plan_races(const Flows& flows, const Recording& recording,
                     const std::vector<SavedRace>& saved, bool compares_data) {
-  RacePlanner planner(flows, recording, compares_data);
-  for (std::size_t i = 0; i < saved.size(); ++i) planner.add_saved(saved[i], i);
-  return std::move(planner).plan();
+  return RacePlanner(flows, recording, compares_data).plan(saved);
 }
 
 }  // namespace lockstep::directed

@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/directed/races/race_plan.hpp"
+#include "checker/work/footprint.hpp"
+#include "harness/directed/races/race_list.hpp"
 
 namespace lockstep::directed {
 
