@@ -309,4 +309,11 @@ std::vector<UnitStatement> stops_of(const Footprint& unit, const std::vector<Foo
   return stops;
 }
 
+std::set<std::size_t> stops_around(const std::vector<std::size_t>& conflicts) {
+  std::set<std::size_t> stops;
+  for (std::size_t i = 1; i < conflicts.size(); ++i)
+    stops.insert({conflicts[i - 1] + 1, conflicts[i]});
+  return stops;
+}
+
 }  // namespace lockstep

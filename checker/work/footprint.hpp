@@ -54,6 +54,12 @@ std::vector<UnitStatement> statements_of(const EventLog& log,
 /// A trigger, a view or a function may use data that no statement names, so they count widely.
 Footprint footprint_of(const Outcome& outcome, std::size_t unit);
 
+template <class Predicate>
+Footprint without_uses(Footprint unit, const Predicate& is_left_out) {
+  for (FootprintStatement& statement : unit.statements) std::erase_if(statement.uses, is_left_out);
+  return unit;
+}
+
 /// They have a unique constraint, so the order of their inserts matters.
 std::set<std::string> tables_with_refused_inserts(const std::vector<Footprint>& units);
 void let_inserts_conflict(const std::set<std::string>& tables, Footprint& unit);
@@ -71,5 +77,8 @@ std::vector<std::size_t> conflicts_of(const Footprint& unit, const std::vector<F
 /// statement that reads what they write, and then commits by itself.
 std::vector<UnitStatement> stops_of(const Footprint& unit, const std::vector<Footprint>& rivals,
                                     RowMatch rows = RowMatch::same_rows);
+/// The stops right after and right before each of these statements, as long as another follows and
+/// precedes. They differ in what no statement shows, such as the mutexes that are held.
+std::set<std::size_t> stops_around(const std::vector<std::size_t>& conflicts);
 
 }  // namespace lockstep

@@ -8,8 +8,8 @@
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
-#include "harness/directed/interleavings.hpp"
 #include "harness/directed/remembered_runs.hpp"
+#include "harness/directed/suspected_races.hpp"
 
 namespace lockstep::directed {
 namespace {
@@ -203,17 +203,17 @@ class LoadShrinker {
 
   std::optional<Scenario> race(bool has_faults, Experiments& runs, Duration rival_lead = {}) const {
     const Scenario setup = has_faults ? setup_with_faults_at_stop() : setup_;
-    std::vector<Interleaving> all =
-        interleavings_of(runs.run_one(with_order(setup_, serial_)), damaged_objects(busy_));
-    for (Interleaving& one : all) one.order.rival_lead = rival_lead;
-    const auto is_elsewhere = [&](const Interleaving& one) {
+    std::vector<SuspectedRace> all =
+        suspected_races_in(runs.run_one(with_order(setup_, serial_)), damaged_objects(busy_));
+    for (SuspectedRace& one : all) one.order.rival_lead = rival_lead;
+    const auto is_elsewhere = [&](const SuspectedRace& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||
              (!has_faults && faults_.back().kind != FaultKindId::gc_pause) ||
              one.order.stop.name != statement_at(faults_.back().when.step);
     };
-    sort_stably_by(all, [&](const Interleaving& one) {
-      const bool is_unlikely = one.promise == Interleaving::Promise::one_replica ||
-                               one.promise == Interleaving::Promise::unrelated_units;
+    sort_stably_by(all, [&](const SuspectedRace& one) {
+      const bool is_unlikely = one.promise == SuspectedRace::Promise::one_replica ||
+                               one.promise == SuspectedRace::Promise::unrelated_units;
       return is_elsewhere(one) || is_unlikely;
     });
     int failed_controls = 0;
@@ -222,10 +222,11 @@ class LoadShrinker {
       return fails(with_order(setup, order), runs) &&
              passes_controls(with_order(setup, order), check_, runs);
     };
-    for (const Interleaving& one : all | std::views::take(has_faults ? most_interleavings_with_fault
-                                                                     : most_tried_interleavings)) {
+    for (const SuspectedRace& one :
+         all | std::views::take(has_faults ? most_interleavings_with_fault
+                                           : most_tried_interleavings)) {
       if (CancellationScope::is_cancelled()) break;
-      if (one.promise == Interleaving::Promise::one_replica) {
+      if (one.promise == SuspectedRace::Promise::one_replica) {
         has_threads = has_threads && could_rival_start(runs.run_one(with_order(setup, one.order)));
         if (!has_threads) continue;
       }

@@ -115,6 +115,12 @@ Order serial_order_of(const Outcome& busy, Experiments& runs, Duration longest_s
   return order;
 }
 
+std::vector<std::string> replicas_for(const OrderedUnit& unit, std::vector<std::string> nodes) {
+  const std::string group = unit.is_job() ? unit.node : group_of_node(unit.node);
+  std::erase_if(nodes, [&](const std::string& node) { return group_of_node(node) != group; });
+  return nodes;
+}
+
 Order without_stop(Order order) {
   order.stop = order.rival_stop = {};
   return order;

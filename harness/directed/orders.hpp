@@ -24,6 +24,8 @@ Scenario fault_free(Scenario scenario);
 std::map<std::string, std::string> job_loops_of(const Outcome& busy, Experiments& runs);
 /// The requests of the run, one after the other. After each, every group of workers has a job.
 Order serial_order_of(const Outcome& busy, Experiments& runs, Duration longest_stop);
+/// The nodes that can run the unit.
+std::vector<std::string> replicas_for(const OrderedUnit& unit, std::vector<std::string> nodes);
 /// The rivals run after the stopped unit.
 Order without_stop(Order order);
 /// The rivals run before it.

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "core/point.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::directed {
@@ -57,13 +56,6 @@ std::string Flows::name_of(const OrderedUnit& unit) const {
   };
   if (is_recorded(unit) || std::ranges::count_if(loads_, has_name) == 1) return name;
   return fmt::format("{} (load {})", name, unit.load);
-}
-
-std::vector<std::string> Flows::replicas_for(const OrderedUnit& unit) const {
-  const std::string group = unit.is_job() ? unit.node : group_of_node(unit.node);
-  std::vector<std::string> replicas = nodes_;
-  std::erase_if(replicas, [&](const std::string& node) { return group_of_node(node) != group; });
-  return replicas;
 }
 
 Order Flows::order_of(std::span<const OrderedUnit> requests, std::size_t uncompared) const {

@@ -34,7 +34,9 @@ class Flows {
   const std::string& endpoint_of(const OrderedUnit& request) const;
   /// "POST /orders", or "job of worker".
   std::string name_of(const OrderedUnit& unit) const;
-  std::vector<std::string> replicas_for(const OrderedUnit& unit) const;
+  std::vector<std::string> replicas_for(const OrderedUnit& unit) const {
+    return directed::replicas_for(unit, nodes_);
+  }
 
   /// The flows one after the other, of which the first `uncompared` only prepare the data.
   Order order_of(std::span<const OrderedUnit> requests, std::size_t uncompared = 0) const;

@@ -121,10 +121,8 @@ void StopSearch::run_between_steps(const Outcome& serial, std::vector<Outcome>& 
     Footprint earlier = unit;
     earlier.statements.resize(start);
     if (conflicts_of(earlier, rivals).empty()) continue;
-    for (FootprintStatement& statement : earlier.statements)
-      std::erase_if(statement.uses,
-                    [](const DataUse& use) { return use.kind == DataUse::Kind::read; });
-    if (!conflicts_of(earlier, rivals).empty()) return;
+    const auto is_read = [](const DataUse& use) { return use.kind == DataUse::Kind::read; };
+    if (!conflicts_of(without_uses(earlier, is_read), rivals).empty()) return;
     order.stop = unit.statements[start].place;
     outcomes.push_back(runs_.run_one(with_order(serial.scenario, order)));
   }
@@ -141,10 +139,7 @@ void StopSearch::run_on_one_replica(Order order, const Footprint& unit,
   if (order.rivals > 1 || stopped.is_job() || rival.is_job() || group_of_node(rival.node) != group)
     return;
   rival.node = stopped.node;
-  const std::vector<std::size_t> conflicts = conflicts_of(unit, rivals);
-  std::set<std::size_t> stops;
-  for (std::size_t i = 1; i < conflicts.size(); ++i)
-    stops.insert({conflicts[i - 1] + 1, conflicts[i]});
+  std::set<std::size_t> stops = stops_around(conflicts_of(unit, rivals));
   for (std::size_t i = unit.statements.size(); race_.is_of_one_kind && i-- > 0;) {
     if (unit.statements[i].uses.empty()) continue;
     stops.insert({0, i});

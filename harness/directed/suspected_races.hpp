@@ -1,5 +1,5 @@
 #pragma once
-// Proposes the interleavings that may explain the damage of a busy run, from a serial run of its
+// Chooses the units of a busy run whose race may explain its damage, from a serial run of its
 // requests. It only decides what is tried first, and every claim rests on the runs.
 
 #include <set>
@@ -10,7 +10,7 @@
 
 namespace lockstep::directed {
 
-struct Interleaving {
+struct SuspectedRace {
   /// What the serial run says about the stop, from the most to the least promising.
   enum class Promise : std::uint8_t {
     splits_damaged_data,  // It lies between two uses of data that the rival uses too.
@@ -28,7 +28,7 @@ struct Interleaving {
 
 /// Units with the same statements on the same data are tried once, where they are closest to each
 /// other. That includes the last request before a branch changes, such as "sold out".
-std::vector<Interleaving> interleavings_of(const Outcome& serial,
-                                           const std::set<std::string>& damaged = {});
+std::vector<SuspectedRace> suspected_races_in(const Outcome& serial,
+                                              const std::set<std::string>& damaged);
 
 }  // namespace lockstep::directed
