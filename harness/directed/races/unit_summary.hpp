@@ -11,6 +11,8 @@
 
 namespace lockstep::directed {
 
+using lockstep::conflicts_of;
+
 /// What the programs do without any request.
 struct Background {
   /// Their shapes, each after the group of programs that sends it.
