@@ -82,7 +82,7 @@ lockstep_unity_group(formats history/json_operation import/initial_state
   logs/records/json_record logs/records/log_line logs/records/query_results
   logs/records/record_fields logs/records/trace_spans logs/records/user_fields
   logs/records/xml_events logs/servers/lock_queue
-  logs/servers/postgres_entries logs/servers/postgres_locks logs/servers/zookeeper_log scenario/fields scenario/lesson
+  logs/servers/postgres_entries logs/servers/postgres_locks logs/servers/zookeeper_log scenario/lesson
   scenario/write)
 lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   logs/servers/etcd_watch logs/servers/postgres_log

@@ -98,7 +98,8 @@ TEST(DeploymentFile, TheSchemaKeepsEveryReleasedKey) {
   };
   for (const char* schema :
        {LOCKSTEP_SOURCE_DIR "/tests/released/0cb506f/deployment.schema.json",
-        LOCKSTEP_SOURCE_DIR "/tests/released/55b773c3/deployment.schema.json"}) {
+        LOCKSTEP_SOURCE_DIR "/tests/released/55b773c3/deployment.schema.json",
+        LOCKSTEP_SOURCE_DIR "/tests/released/65fb39e8/deployment.schema.json"}) {
     const Words released = keys_in(schema);
     ASSERT_GT(released.size(), 100U);
     EXPECT_THAT(keys_in(LOCKSTEP_SOURCE_DIR "/docs/deployment.schema.json"),
