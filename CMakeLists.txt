@@ -144,14 +144,14 @@ lockstep_embed(lockstep_deployment service_files lockstep::service_files data/se
   data/services/*.py)
 
 lockstep_library(engine DEPENDS lockstep::campaign lockstep::harness lockstep::deployment)
+lockstep_uses_headers(lockstep_engine Boost::headers nlohmann_json::nlohmann_json)
+lockstep_embed(lockstep_engine scenario_files lockstep::scenarios data/scenarios/*.toml)
 target_compile_definitions(lockstep_engine PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 
 lockstep_library(cli DEPENDS lockstep::engine lockstep::reports)
-target_link_libraries(lockstep_engine PRIVATE lockstep::cli)
 lockstep_uses_headers(lockstep_cli CLI11::CLI11 nlohmann_json::nlohmann_json)
 lockstep_embed(lockstep_cli completion_files lockstep::completion_files cli/help/*sh)
 lockstep_embed(lockstep_cli schema_files lockstep::schema_files docs/*.schema.json)
-lockstep_embed(lockstep_cli cli_embedded lockstep::scenarios data/scenarios/*.toml)
 lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)
 lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
 lockstep_embed(lockstep_cli example_files lockstep::example examples/ticket_shop/*.py
@@ -177,7 +177,7 @@ file(GLOB_RECURSE testing_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DI
   engine/*.[ch]pp cli/assess/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
 lockstep_fingerprint(testing_digest.hpp.in ${LOCKSTEP_GENERATED}/testing_digest.hpp
   ${testing_sources})
-target_sources(lockstep_cli PRIVATE
+target_sources(lockstep_engine PRIVATE
   ${LOCKSTEP_GENERATED}/sources_digest.hpp ${LOCKSTEP_GENERATED}/testing_digest.hpp)
 
 lockstep_library(sdk/testing DEPENDS lockstep::harness lockstep::formats lockstep::reports)

@@ -169,7 +169,7 @@ lockstep_unity_group(cli check/follow_check check/initial_state check/order_grap
   check/verb_check commands/verb_shrink output/envelope_files
   output/envelope_page scaffold/new_project sweep/coverage sweep/see_again)
 lockstep_unity_group(cli commands/verb_demo sweep/job)
-lockstep_unity_group(cli commands/verb_envelope commands/verb_replay input/saved_scenarios
+lockstep_unity_group(cli commands/verb_envelope commands/verb_replay
   libraries/cells output/shrink_files sweep/progress)
 lockstep_unity_group(cli commands/verb_exhaust scaffold/verb_new)
 lockstep_unity_group(cli commands/verb_run
@@ -183,7 +183,7 @@ lockstep_unity_group(cli grammar/command grammar/check_command grammar/compare_c
 lockstep_unity_group(cli catalog/catalog help/completion help/content help/layout help/man_page
   help/verb_help input/aliases input/unknown_name reference/catalog_pages reference/command_pages
   reference/file_formats_page reference/markdown reference/pages)
-lockstep_unity_group(cli input/checkout input/fault_names input/finding_files input/project_file
+lockstep_unity_group(cli input/checkout input/project_file
   output/json_envelope scaffold/verb_init scaffold/workflow)
 
 # These files all use the same file-local names.

@@ -216,6 +216,7 @@ foreach(driver postgres-jdbc psycopg pgx node-postgres pgbouncer mysql2 mariadb-
   lockstep_script_test(Drivers.DecodedStatementsEqualTheServersLog/${driver} real 600
     programs/drivers/drivers_test.py $<TARGET_FILE:lockstep> ${driver})
 endforeach()
+lockstep_test(engine DEPENDS lockstep::engine)
 lockstep_test(cli EXCEPT help libraries DEPENDS lockstep::cli)
 lockstep_script_test(Lessons.ShowTheirMechanismsAndAnswerTheirExercises cli 300
   cli/browse/lessons_test.py $<TARGET_FILE:lockstep>)

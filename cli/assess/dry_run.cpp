@@ -4,30 +4,23 @@
 
 #include <algorithm>
 #include <cctype>
-#include <chrono>
 #include <map>
 #include <set>
 
 #include "checker/violation.hpp"
 #include "cli/output/explained_run.hpp"
+#include "cli/output/terminal_observer.hpp"
 #include "cli/scaffold/source_hints.hpp"
 #include "core/events.hpp"
 #include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
-#include "engine/recorded/endpoint_report.hpp"
-#include "engine/recorded/load_recording.hpp"
-#include "engine/test/test_estimate.hpp"
+#include "engine/dry_run/dry_run.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/without_digits.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/sentences.hpp"
-#include "harness/assess/experiments/director.hpp"
-#include "harness/assess/plan/plan.hpp"
-#include "harness/assess/plan/profile.hpp"
-#include "harness/assess/status/comparison_gaps.hpp"
-#include "harness/isolation/divergence.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/server_version.hpp"
@@ -241,9 +234,10 @@ TextLines load_lines(const ApplicationLog& application, const EventLog& log) {
   return lines;
 }
 
-TextLines warning_lines(const TestJob& job, const Outcome& outcome, const EventLog& log) {
+TextLines warning_lines(const RecordingNotes& recording, const Outcome& outcome,
+                        const EventLog& log) {
   constexpr std::ptrdiff_t most_schema_changes = 10;
-  TextLines lines = job.recording.warnings;
+  TextLines lines = recording.warnings;
   std::ranges::copy(outcome.program_warnings, std::back_inserter(lines));
   for (const std::string& name : missing_variables(outcome)) {
     lines.push_back(
@@ -271,26 +265,6 @@ TextLines warning_lines(const TestJob& job, const Outcome& outcome, const EventL
         "most requests have an unknown result, so the load may not test what it should");
   }
   return lines;
-}
-
-/// Why a test would have no result; empty if nothing shows that.
-std::string problem_of(const Outcome& outcome, const assess::Plan& plan) {
-  const ApplicationLog& application = outcome.record.application;
-  const auto undecided =
-      std::ranges::find(application.invariants, Status::unknown, &InvariantResult::status);
-  std::string problem = outcome.failure + outcome.gave_up + outcome.diverged;
-  if (problem.empty() && undecided != application.invariants.end())
-    problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
-  if (problem.empty() && !plan.is_complete())
-    problem = "the programs did no work that could be tested";
-  if (assess::lacks_only_a_check(outcome) && assess::did_work(outcome) && outcome.diverged.empty())
-    problem.clear();
-  return problem;
-}
-
-std::optional<std::string> recording_problem(const RecordingNotes& notes) {
-  const std::optional<Gap> gap = problem_of_recording(notes);
-  return gap ? std::optional(gap->text + ". " + gap->remedy) : std::nullopt;
 }
 
 std::string dry_json(const std::vector<DrySection>& sections, const std::string& status,
@@ -322,28 +296,13 @@ std::string dry_text(const std::vector<DrySection>& sections, bool is_verbose) {
 
 }  // namespace
 
-std::vector<std::string> omissions_of(const Scenario& scenario) {
-  if (!runs_deployment(scenario)) return {};
-  const auto loaded = deployment::deployment_of(scenario);
-  return loaded ? (*loaded)->omissions : TextLines();
-}
-
-Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
-  if (!uses_real_programs(typed.options.base))
+Checked<ExitCode> print_dry_run(const TestJob& job, const TestRequest& request,
+                                const VerbContext& context) {
+  if (!uses_real_programs(job.options.base))
     return wrong_usage("a dry run is for real programs", "--dry-run", "remove this option");
-  std::optional<TestProgress> progress(std::in_place, context.terminal, longest_test);
-  const TestJob job = with_recorded_loads(with_warm_up(typed, nullptr), *progress, nullptr);
-  const std::unique_ptr<assess::Plan> plan = assess::plan_for_programs(job.options, job.selection);
-  const assess::Trial probe = plan->next_round().front();
-  const assess::TrialRun observed = assess::run_trial(probe, job.bounds);
-  plan->learn(probe, observed.outcome);
-  // The same run is repeated for its trace, and now without the time to prepare the data.
-  const auto begin = std::chrono::steady_clock::now();
-  Outcome outcome = run(observed.outcome.scenario,
-                        {.trace = true, .event_limit = job.bounds.events, .fresh_start = true});
-  const Duration one_run = std::chrono::steady_clock::now() - begin;
-  if (outcome.digest != observed.outcome.digest && outcome.failure.empty())
-    check_same_run(outcome, observed.outcome, job.bounds.events);
+  TerminalObserver observer(context.terminal, TerminalObserver::OnInterrupt::end_program);
+  const DryRun dry = dry_run(job, observer);
+  const Outcome& outcome = dry.outcome;
   const EventLog none;
   const EventLog& log = outcome.record.events ? *outcome.record.events : none;
   const ApplicationLog& application = outcome.record.application;
@@ -351,25 +310,24 @@ Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
       {"servers", "Servers", server_lines(outcome.scenario)},
       {"nodes", "Nodes", node_lines(outcome, log)},
       {"errors", "Errors", error_lines(outcome, log)},
-      {"recording", "Recording", job.recording.lines},
+      {"recording", "Recording", dry.recording.lines},
       {"load", "Load", load_lines(application, log)},
       {"statements", "Statements", request_lines(log, true)},
       {"locks", "Locks", lock_lines(outcome.record)},
       {"invariants", "Invariants", invariant_lines(application)},
-      {"warnings", "Warnings", warning_lines(job, outcome, log)},
+      {"warnings", "Warnings", warning_lines(dry.recording, outcome, log)},
       {"not_used", "Not used", omissions_of(outcome.scenario)},
-      {"estimate", "Full test", estimate_lines(job, *plan, observed.outcome, one_run, *progress)}};
-  progress.reset();
+      {"estimate", "Full test", dry.estimate}};
   const Verdict* const violation = first_violation_of(outcome);
-  const std::string problem = recording_problem(job.recording).value_or(problem_of(outcome, *plan));
+  const std::string& problem = dry.problem;
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
       violation != nullptr ? reports::violation_label(violation->property) + " without any fault"
       : problem.empty()    ? "the programs ran without faults, and no fault was tested"
                            : problem;
-  if (!job.request.output.empty()) {
+  if (!request.output.empty()) {
     const Checked<void> written =
-        write_output(job.request.output, files_of(outcome, one_run), context.terminal);
+        write_output(request.output, files_of(outcome, dry.wall), context.terminal);
     if (!written) return complain(written.error());
   }
   if (context.json) {
@@ -383,7 +341,7 @@ Checked<ExitCode> dry_run(const TestJob& typed, const VerbContext& context) {
     const char* const label = status == "unknown" ? "UNKNOWN  " : "Dry run: ";
     context.terminal.out << fmt::format("{}{}\n", label, printable(summary));
     if (!context.terminal.quiet) {
-      context.terminal.out << fmt::format("\n{}\n{}\n", dry_text(sections, job.request.verbose),
+      context.terminal.out << fmt::format("\n{}\n{}\n", dry_text(sections, request.verbose),
                                           status == "unknown"
                                               ? "Add -o DIR to save all that each node printed."
                                               : "Next: " + job.command);

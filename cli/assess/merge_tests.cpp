@@ -7,7 +7,6 @@
 #include "cli/output/explained_run.hpp"
 #include "cli/output/folder.hpp"
 #include "engine/saved/saved_results.hpp"
-#include "engine/test/test_runner.hpp"
 #include "findings/test_merge.hpp"
 #include "formats/history/detect.hpp"
 #include "reports/assess/test_renderers.hpp"

@@ -13,7 +13,6 @@
 #include "cli/support/descriptor.hpp"
 #include "engine/recorded/load_recording.hpp"
 #include "engine/saved/dependency_versions.hpp"
-#include "engine/saved/saved_findings.hpp"
 #include "engine/saved/saved_results.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "formats/history/detect.hpp"
@@ -29,7 +28,7 @@ namespace fs = std::filesystem;
 std::string saved_meanwhile(const NewFindings& findings, const FindingNotes& notes) {
   for (const std::string& path : findings_in(findings.directory)) {
     if (std::ranges::count(findings.known, fs::path(path).filename().string()) > 0) continue;
-    const Checked<FindingNotes> other = read_finding_notes(path);
+    const FileResult<FindingNotes> other = read_finding_notes(path);
     if (other && other->id == notes.id && other->is_bug == notes.is_bug &&
         other->race == notes.race && other->target == notes.target &&
         other->project == notes.project)
@@ -59,7 +58,7 @@ NewFinding new_finding_of(const TestJob& job, const Finding& finding) {
   FindingNotes notes{.id = finding.id,
                      .is_bug = finding.kind == FindingKind::bug,
                      .summary = reports::summary_of(finding),
-                     .target = target_key(job),
+                     .target = job.target_key,
                      .versions = dependency_versions(scenario),
                      .files = job.files};
   if (finding.race)

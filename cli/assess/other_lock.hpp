@@ -2,12 +2,15 @@
 // A fix that names another lock is useful only if that lock gets the user's setup.
 
 #include "cli/requests.hpp"
+#include "engine/test/test_job.hpp"
 
 namespace lockstep {
 
-/// Gives `other` the workload, the clients, the duration and the settings of `typed`. It leaves out
-/// the settings that its own lock does not have, and those that it sets itself. Nothing is added
-/// unless both requests name a lock.
-ScenarioRequest with_setup_of(const ScenarioRequest& typed, ScenarioRequest other);
+/// The test of one risk alone, with this lock. `typed` must name a lock.
+std::string command_for_risk(const ScenarioRequest& typed, const std::string& risk,
+                             const std::string& lock);
+
+/// The test of the lock that corrects the defect; none if the setup does not fit it.
+std::optional<OtherTest> test_of_correction(const ScenarioRequest& typed, const Defect& defect);
 
 }  // namespace lockstep

@@ -37,11 +37,16 @@ void point_to_saved_runs(TestReport& report, const std::string& directory,
   }
 }
 
+ExitCode exit_code_of(const FinishedTest& finished) {
+  return finished.was_interrupted ? ExitCode::interrupted
+                                  : exit_code_of(status_of(finished.report));
+}
+
 std::string test_output(const FinishedTest& finished, const std::string& directory,
                         const VerbContext& context) {
   const TestReport& report = finished.report;
   reports::TextOptions text = text_options(context, context.verbose);
-  text.exit_code = static_cast<int>(finished.code);
+  text.exit_code = static_cast<int>(exit_code_of(finished));
   if (!directory.empty()) text.report = path_in(directory, "index.html");
   if (!report.findings.empty() && is_open(report.findings.front())) {
     text.reproduce = report.findings.front().reproduce;

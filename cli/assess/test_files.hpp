@@ -16,6 +16,8 @@ std::vector<OutputFile> test_files(const FinishedTest& finished, const std::stri
 void point_to_saved_runs(TestReport& report, const std::string& directory,
                          const VerbContext& context);
 
+ExitCode exit_code_of(const FinishedTest& finished);
+
 /// The terminal output of one target.
 std::string test_output(const FinishedTest& finished, const std::string& directory,
                         const VerbContext& context);

@@ -9,11 +9,13 @@
 #include "cli/assess/dry_run.hpp"
 #include "cli/assess/new_findings.hpp"
 #include "cli/assess/test_files.hpp"
+#include "cli/assess/test_request.hpp"
 #include "cli/check/output.hpp"
 #include "cli/input/checkout.hpp"
+#include "cli/input/project_file.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
-#include "engine/saved/saved_results.hpp"
+#include "cli/output/terminal_observer.hpp"
 #include "engine/test/same_work.hpp"
 #include "programs/copies/copy_store.hpp"
 #include "programs/limit_variable.hpp"
@@ -98,29 +100,30 @@ Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& s
     job->shard = shard;
     job->shows_every_cause = shows_every_cause(request, context);
     if (targets.size() > 1 && !request.output.empty()) {
-      job->request.output = path_in(request.output, directory_name_for(*job, jobs.size()));
-      if (const Checked<void> ok = check_output(job->request.output); !ok)
-        return complain(ok.error());
+      const std::string output = path_in(request.output, directory_name_for(*job, jobs.size()));
+      if (const Checked<void> ok = check_output(output); !ok) return complain(ok.error());
     }
     jobs.push_back(std::move(*job));
   }
   return jobs;
 }
 
-FinishedTest test_target(const TestJob& job, const VerbContext& context) {
+FinishedTest watched_test(const TestJob& job, Terminal& terminal) {
+  TerminalObserver observer(terminal);
+  return run_test(job, observer);
+}
+
+/// `output` is the target's own directory, or empty.
+FinishedTest test_target(const TestJob& job, const TestRequest& request, const std::string& output,
+                         const VerbContext& context) {
   note_checkout(job.options.base, job.target, context.terminal);
-  FinishedTest finished = run_test(job, context.terminal);
-  if (const std::optional<TestJob> wider = job_for_retired_finding(job, finished.report)) {
-    std::vector<SavedFindingResult> saved = std::move(finished.report.saved);
-    finished = run_test(*wider, context.terminal);
-    finished.report.saved = std::move(saved);
-  }
-  if (job.request.shard.empty()) {  // Otherwise the merge saves them.
+  FinishedTest finished = watched_test(job, context.terminal);
+  if (request.shard.empty()) {  // Otherwise the merge saves them.
     const NewFindings findings = new_findings_of(job, finished);
     for (Finding& finding : finished.report.findings)
       save_finding(findings, name_of(finding), finding, finished.report);
   }
-  point_to_saved_runs(finished.report, job.request.output, context);
+  point_to_saved_runs(finished.report, output, context);
   return finished;
 }
 
@@ -146,51 +149,56 @@ struct TestResults {
   ExitCode code = ExitCode::met;
 };
 
-TestResults test_one(const TestJob& job, const VerbContext& context) {
-  const FinishedTest finished = test_target(job, context);
-  const std::string& output = job.request.output;
+TestResults test_one(const TestJob& job, const TestRequest& request, const VerbContext& context) {
+  const std::string& output = request.output;
+  const FinishedTest finished = test_target(job, request, output, context);
   // The result is printed first, so that it is not lost if a file cannot be written.
   context.terminal.out << (context.json ? reports::test_json(finished.report)
                                         : test_output(finished, output, context))
                        << std::flush;
-  TestResults results{.reports = {finished.report}, .code = finished.code};
+  TestResults results{.reports = {finished.report}, .code = exit_code_of(finished)};
   if (output.empty()) return results;
   results.files = test_files(finished, output);
-  if (!job.request.shard.empty() && !job.findings_directory.empty())
+  if (!request.shard.empty() && !job.findings_directory.empty())
     results.files.push_back(shard_findings_file(new_findings_of(job, finished)));
   return results;
 }
 
 /// Prints and saves the result of one of several targets.
-Checked<void> add_result(const TestJob& job, const FinishedTest& finished,
+Checked<void> add_result(const FinishedTest& finished, const std::string& output,
                          const VerbContext& context, TestResults& results) {
   Terminal& terminal = context.terminal;
-  const std::string& output = job.request.output;
   if (!context.json && !terminal.quiet)
     terminal.out << test_output(finished, output, context) << "\n" << std::flush;
-  results.reports.push_back(finished.report);
-  const bool was_interrupted =
-      finished.code == ExitCode::interrupted || results.code == ExitCode::interrupted;
-  results.code = was_interrupted ? ExitCode::interrupted : worse(results.code, finished.code);
+  // The table of all targets needs no runs, and their traces are large.
+  for (Finding& finding : results.reports.emplace_back(finished.report).findings) finding.run = {};
+  const bool was_interrupted = finished.was_interrupted || results.code == ExitCode::interrupted;
+  results.code =
+      was_interrupted ? ExitCode::interrupted : worse(results.code, exit_code_of(finished));
   if (output.empty()) return {};
   return write_output(output, test_files(finished, output), terminal);
 }
 
-Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const std::string& output,
+Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const TestRequest& request,
                                   const VerbContext& context) {
+  const std::string& output = request.output;
   TestResults results;
   // The margins of compared locks are final only when all of them have been tested.
   const bool compares = compares_models(jobs);
   std::vector<FinishedTest> waiting;
   std::vector<std::string> directories;
+  const auto output_of = [&](std::size_t index) {
+    return output.empty() ? "" : path_in(output, directories[index]);
+  };
   for (const TestJob& job : jobs) {
     directories.push_back(directory_name_for(job, directories.size()));
-    waiting.push_back(test_target(job, context));
-    const bool is_last = waiting.back().code == ExitCode::interrupted || &job == &jobs.back();
+    waiting.push_back(test_target(job, request, output_of(directories.size() - 1), context));
+    const bool is_last = waiting.back().was_interrupted || &job == &jobs.back();
     if (compares && !is_last) continue;
-    if (compares) measure_with_same_work(jobs, waiting);
+    if (compares) measure_with_same_work(jobs, waiting, TerminalObserver(context.terminal));
     for (const FinishedTest& finished : std::exchange(waiting, {})) {
-      const Checked<void> ok = add_result(jobs[results.reports.size()], finished, context, results);
+      const Checked<void> ok =
+          add_result(finished, output_of(results.reports.size()), context, results);
       if (!ok) return complain(ok.error());
     }
     if (is_last) break;
@@ -226,11 +234,11 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
   const Checked<std::vector<TestJob>> jobs = jobs_of(request, *shard, context);
   if (!jobs) return complain(jobs.error());
   warn_about_invalid_limits(context.terminal.err);
-  if (request.dry_run) return dry_run(jobs->front(), context);
+  if (request.dry_run) return print_dry_run(jobs->front(), request, context);
 
-  Checked<TestResults> results = jobs->size() == 1
-                                     ? Checked<TestResults>(test_one(jobs->front(), context))
-                                     : test_several(*jobs, request.output, context);
+  Checked<TestResults> results =
+      jobs->size() == 1 ? Checked<TestResults>(test_one(jobs->front(), request, context))
+                        : test_several(*jobs, request, context);
   if (!results) return complain(results.error());
   if (context.verbose && !context.terminal.quiet) print_copies(context.terminal.err);
   const reports::CheckSuite suite = suite_of_all(results->reports);

@@ -3,11 +3,11 @@
 
 #include "cli/browse/lesson_pages.hpp"
 #include "cli/browse/playground_location.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
+#include "engine/named_scenarios.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
@@ -82,16 +82,13 @@ Checked<LessonRuns> taught(const Lesson& lesson) {
                        "lesson " + lesson.name);
   }
   const ScenarioAbout& about = broken->about;
-  LessonRuns shown{lesson,
-                   about.story,
-                   about.fix,
-                   about.source,
-                   about.cause,
-                   timed_run(broken->scenario, true).outcome,
-                   std::make_shared<const Outcome>(timed_run(fixed->scenario, true).outcome)};
-  shown.before.kept_for = about.violates;
-  add_counterfactuals(shown.before, fixed);
-  return shown;
+  return LessonRuns{lesson,
+                    about.story,
+                    about.fix,
+                    about.source,
+                    about.cause,
+                    explained_run(broken->scenario, broken).outcome,
+                    std::make_shared<const Outcome>(timed_run(fixed->scenario, true).outcome)};
 }
 
 std::vector<OutputFile> files_of(const LessonRuns& shown, const std::string& home = {},

@@ -3,8 +3,8 @@
 
 #include "cli/browse/browser.hpp"
 #include "cli/browse/folder_server.hpp"
-#include "cli/input/finding_files.hpp"
 #include "cli/verbs.hpp"
+#include "engine/saved/finding_files.hpp"
 #include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {

@@ -36,8 +36,8 @@ Checked<WorldTime> time_of_step(const ReplayRequest& request, const Scenario& sc
   if (!diagnosis)
     return wrong_usage("the run has no failure, so it has no steps", where, "give a time instead");
   if (number > diagnosis->steps.size()) {
-    return wrong_usage("the evidence has only " + counted(diagnosis->steps.size(), "step"),
-                       where, "`lockstep replay` without --until lists them");
+    return wrong_usage("the evidence has only " + counted(diagnosis->steps.size(), "step"), where,
+                       "`lockstep replay` without --until lists them");
   }
   return diagnosis->steps[number - 1].at;
 }
@@ -84,8 +84,7 @@ std::string frozen_text(WorldTime at, const std::vector<FrozenNode>& nodes, cons
       fmt::format("Frozen at {} s\n\n{:<12} {:>8}  Command\n", to_text(at), "Node", "PID");
   for (const FrozenNode& node : nodes) {
     for (const FrozenProcess& process : node.processes) {
-      text += fmt::format("{} {:>8}  {}\n", padded(printable(node.name), 12),
-                          process.pid,
+      text += fmt::format("{} {:>8}  {}\n", padded(printable(node.name), 12), process.pid,
                           shortened(printable(process.command), longest_command));
     }
   }
@@ -187,15 +186,9 @@ Checked<ExitCode> freeze_run(const ReplayRequest& request, const Scenario& scena
     }
     wait_for_debugger(request, context);
   };
-  const Outcome outcome = run(scenario, {.trace = true,
-                                         .judge = false,
-                                         .fresh_start = true,
-                                         .check_cpu_time = false,
-                                         .inspection = &inspection});
+  const std::string problem = run_until_frozen(scenario, inspection);
   if (!frozen_at) {
-    return complain({ExitCode::undecided,
-                     "the run did not get that far: " + outcome.failure + outcome.gave_up,
-                     request.run});
+    return complain({ExitCode::undecided, "the run did not get that far: " + problem, request.run});
   }
   if (!write_error.empty()) {
     return complain({ExitCode::bad_file, "the directory cannot be written: " + write_error,

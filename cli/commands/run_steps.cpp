@@ -5,11 +5,11 @@
 #include <filesystem>
 
 #include "cli/input/checkout.hpp"
-#include "cli/input/finding_files.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
+#include "engine/named_scenarios.hpp"
+#include "engine/saved/finding_files.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/saved_outcome.hpp"
@@ -64,7 +64,7 @@ void add_status(const SavedRun& saved, const Outcome& outcome, reports::RunNotes
   if (answer != reports::Answer::fail && answer != reports::Answer::warn) return;
   if (!is_finding(saved.scenario_path)) {
     notes.status = assess::status_of_model_run(outcome);
-  } else if (const Checked<FindingNotes> finding = read_finding_notes(saved.scenario_path)) {
+  } else if (const FileResult<FindingNotes> finding = read_finding_notes(saved.scenario_path)) {
     notes.status = finding->is_bug ? TestStatus::bug : TestStatus::risk;
     notes.has_saved_status = true;
   }

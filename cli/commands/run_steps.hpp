@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/verbs.hpp"
 
 namespace lockstep {

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
+#include "engine/named_scenarios.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/run.hpp"

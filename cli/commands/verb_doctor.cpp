@@ -9,13 +9,13 @@
 
 #include "backends/backend.hpp"
 #include "cli/browse/playground_location.hpp"
-#include "cli/build.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/shipped_file.hpp"
 #include "cli/verbs.hpp"
+#include "engine/build.hpp"
+#include "engine/single_run.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/run.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/program.hpp"
 
@@ -45,11 +45,7 @@ Capability deterministic_runs() {
   std::size_t same = 0;
   std::string different;
   for (const Backend& backend : all_backends()) {
-    Scenario scenario;
-    scenario.lock = backend.name;
-    scenario.duration = 2s;
-    fill_defaults(scenario);
-    const bool equal = run(scenario).digest == run(scenario, RunOptions{.trace = true}).digest;
+    const bool equal = is_deterministic_lock(backend.name);
     if (equal) ++same;
     if (!equal) different += fmt::format(" {}", backend.name);
   }

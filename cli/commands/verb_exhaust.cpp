@@ -6,14 +6,13 @@
 
 #include "backends/backend.hpp"
 #include "checker/check_result.hpp"
-#include "checker/damage.hpp"
 #include "checker/property.hpp"
-#include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
+#include "engine/fault_names.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/suggest.hpp"
@@ -70,17 +69,6 @@ std::vector<std::string> set_by_user(const ScenarioRequest& request) {
   }
   if (request.clients) names.emplace_back("clients");
   if (request.duration) names.emplace_back("duration");
-  return names;
-}
-
-/// A run without faults shows which properties of the data the workload has.
-std::vector<std::string> default_properties(const ExhaustOptions& options) {
-  std::vector<std::string> names = exhaustive_properties(options.base);
-  for (const Verdict& verdict : run_by_origin(options.base, options.bounds).verdicts) {
-    if (verdict.tested && is_damage(verdict.property, options.base.resource) &&
-        std::ranges::count(names, verdict.property) == 0)
-      names.push_back(verdict.property);
-  }
   return names;
 }
 
@@ -218,7 +206,7 @@ std::string exhaust_answer(const ExhaustOptions& options, const ExhaustResult& r
     std::string text = line(
         "FAIL", Status::violated,
         fmt::format("{} is violated with {}", result.property, counted(faults, "fault")));
-    const Outcome outcome = watched_run(*result.violation, {}, options.bounds);
+    const Outcome outcome = timed_run(*result.violation, false, options.bounds).outcome;
     for (const FaultSpan& span : outcome.record.faults) {
       text += fmt::format("  at {} s  {}\n", to_text(span.from), span.text);
     }
@@ -257,8 +245,7 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
                    const ExhaustResult& result, Duration wall, Terminal& terminal) {
   std::vector<OutputFile> files;
   if (result.violation) {
-    TimedOutcome timed = timed_run(*result.violation, true, options.bounds);
-    add_counterfactuals(timed.outcome);
+    const TimedOutcome timed = explained_run(*result.violation, nullptr, options.bounds);
     files = files_of(timed.outcome, timed.wall);
   }
   files.push_back({"exhaust.json", json_of(options, result, wall)});

@@ -3,13 +3,13 @@
 
 #include <filesystem>
 
-#include "cli/build.hpp"
 #include "cli/help/man_page.hpp"
 #include "cli/output/file.hpp"
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
 #include "cli/verbs.hpp"
 #include "completion_files.hpp"
+#include "engine/build.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/wording/plain.hpp"
 

@@ -5,20 +5,19 @@
 
 #include "backends/backend.hpp"
 #include "cli/commands/matrix_text.hpp"
-#include "cli/input/fault_names.hpp"
-#include "cli/input/plug_in.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
 #include "cli/verbs.hpp"
+#include "engine/fault_names.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
+#include "formats/wording/plugin_flags.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/matrix/matrix.hpp"
-#include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "reports/html/matrix_page.hpp"
 #include "reports/html/matrix_words.hpp"
@@ -109,7 +108,7 @@ std::string source_of(const Backend& lock, const MatrixCell& cell) {
 bool did_harm(const MatrixCell& cell) {
   if (cell.effect_violations > 0) return true;
   if (!cell.scenario || find_fault_class(cell.fault) == nullptr) return false;
-  return !worst_harm(violated_by(run(*cell.scenario))).empty();
+  return !worst_harm(violated_by(timed_run(*cell.scenario, false).outcome)).empty();
 }
 
 /// Explains the results that depend on the fault: "yes*", and two codes as in "ok, Rn Fo: F".
@@ -168,8 +167,7 @@ std::vector<OutputFile> files_of(const std::vector<MatrixCell>& cells, const std
   const Report& timeline = *find_report("timeline");
   for (const MatrixCell& cell : cells) {
     if (!cell.scenario) continue;
-    Outcome outcome = run(*cell.scenario, RunOptions{.trace = true});
-    add_counterfactuals(outcome);
+    const Outcome outcome = explained_run(*cell.scenario).outcome;
     files.push_back({timeline_of(cell), timeline.write(outcome)});
     files.push_back(
         {fmt::format("cell.{}.{}.toml", cell.lock, cell.fault), write_scenario(*cell.scenario)});

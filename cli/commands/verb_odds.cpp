@@ -87,8 +87,7 @@ std::vector<OutputFile> files_of(const Scenario& scenario, const NoReturn& resul
   files.push_back({page.scenario, write_scenario(scenario)});
   if (!needs_plug_in(scenario)) {
     page.timeline = "timeline.html";
-    Outcome outcome = timed_run(scenario, true).outcome;
-    add_counterfactuals(outcome);
+    const Outcome outcome = explained_run(scenario).outcome;
     files.push_back({page.timeline, find_report("timeline")->write(outcome)});
   }
   files.push_back({"odds.html", reports::odds_page(page)});

@@ -4,11 +4,11 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
+#include "engine/named_scenarios.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/matrix/columns.hpp"

@@ -1,8 +1,8 @@
 // lockstep version: which program this is.
 #include <fmt/core.h>
 
-#include "cli/build.hpp"
 #include "cli/verbs.hpp"
+#include "engine/build.hpp"
 #include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {

@@ -8,10 +8,11 @@
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/content.hpp"
 #include "cli/input/aliases.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/libraries/columns.hpp"
 #include "cli/libraries/setup.hpp"
 #include "cli/verbs.hpp"
+#include "engine/named_scenarios.hpp"
+#include "engine/resolved_scenario.hpp"
 #include "formats/scenario/lesson.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/assess/experiments/envelope.hpp"
@@ -50,8 +51,7 @@ class Completer {
       offer_argument();
     } else if (arguments_.empty()) {
       for (const grammar::CommandGroup& group : grammar::command_groups()) {
-        for (const grammar::Command& command : group.commands)
-          offer(command.name, command.summary);
+        for (const grammar::Command& command : group.commands) offer(command.name, command.summary);
       }
     }
     std::string out = takes_path_ ? "files\n" : "words\n";

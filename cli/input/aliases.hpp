@@ -12,12 +12,6 @@ namespace lockstep {
 /// Returns the default fault set's identifier for "default".
 std::string resolve_fault_alias(const std::string& name);
 
-/// Whether the scenario's lock or workload has a setting with exactly this name.
-bool has_parameter(const Scenario& scenario, const std::string& name);
-
-/// Returns "lease" for "ttl" if the scenario's lock has a lease.
-std::string resolve_setting_alias(const std::string& name, const Scenario& scenario);
-
 /// Resolves the faults, and the settings if the request names a lock and not a file.
 void resolve_aliases(ScenarioRequest& request);
 

@@ -18,12 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 using Entrance = void (*)(PlugIn&);
 
-/// Like the tables, this is set once in a process.
-std::vector<std::string>& suggested_plug_ins() {
-  static std::vector<std::string> files;
-  return files;
-}
-
 tl::unexpected<Complaint> refuse(const std::string& file, std::string what,
                                  std::string advice = {}) {
   return complain({ExitCode::bad_file, std::move(what), file, {}, std::move(advice)});
@@ -96,20 +90,11 @@ Checked<void> load_plug_ins(const std::vector<std::string>& files) {
 }
 
 void suggest_plug_ins(const std::vector<std::string>& files) {
-  suggested_plug_ins() = files;
+  typed_plugin_flags() = plug_in_flags(files);
   std::vector<std::string> absolute = files;
   std::error_code ignored;
   for (std::string& file : absolute) file = std::filesystem::absolute(file, ignored);
   plugin_flags() = plug_in_flags(absolute);
-}
-
-std::string with_plug_ins(std::string command) {
-  constexpr std::string_view program = "lockstep ";
-  if (command.starts_with(program) && command.find(" --plugin ") == std::string::npos) {
-    const std::size_t after_verb = std::min(command.find(' ', program.size()), command.size());
-    command.insert(after_verb, plug_in_flags(suggested_plug_ins()));
-  }
-  return command;
 }
 
 std::vector<std::string> files_in(std::string_view list) {

@@ -16,8 +16,6 @@ Checked<void> load_plug_ins(const std::vector<std::string>& files);
 
 /// Sets the plugins that printed commands name. Those of LOCKSTEP_PLUGIN would be loaded twice.
 void suggest_plug_ins(const std::vector<std::string>& files);
-/// Adds those plugins to a command such as "lockstep test mine", unless it has some already.
-std::string with_plug_ins(std::string command);
 
 /// The files in a list with colons between them, as LOCKSTEP_PLUGIN has it.
 std::vector<std::string> files_in(std::string_view list);

@@ -4,7 +4,8 @@
 #include <filesystem>
 
 #include "cli/input/deployment_source.hpp"
-#include "cli/input/finding_files.hpp"
+#include "engine/saved/finding_files.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 
 namespace lockstep {
 namespace {
@@ -70,6 +71,21 @@ std::vector<std::string> project_plugins(const Request& request,
     }
   }
   return plugins;
+}
+
+std::vector<std::string> expand_targets(const std::vector<std::string>& targets) {
+  if (targets.empty()) return {deployment::default_deployment_file};
+  std::vector<std::string> all;
+  for (const std::string& target : targets) {
+    std::vector<std::string> findings;
+    const bool has_only_findings =
+        (std::filesystem::path(target) / "").parent_path().filename() == default_findings_directory;
+    if (!names_deployment(target))
+      findings = has_only_findings ? findings_and_remains_in(target) : findings_in(target);
+    if (findings.empty()) findings = {target};
+    all.insert(all.end(), findings.begin(), findings.end());
+  }
+  return all;
 }
 
 }  // namespace lockstep

@@ -24,6 +24,9 @@ Checked<ProjectFile> project_file_of(const std::string& target);
 /// The request for what the file names, without its faults.
 ScenarioRequest with_project(ScenarioRequest request, const ProjectFile& project);
 
+/// Replaces each directory of findings by its findings. No target means lockstep.toml.
+std::vector<std::string> expand_targets(const std::vector<std::string>& targets);
+
 /// The plugins that the files of a command's targets name, apart from those in `loaded`.
 std::vector<std::string> project_plugins(const Request& request,
                                          const std::vector<std::string>& loaded);

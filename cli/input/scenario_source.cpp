@@ -9,18 +9,15 @@
 
 #include "backends/backend.hpp"
 #include "cli/input/aliases.hpp"
-#include "cli/input/checkout.hpp"
 #include "cli/input/deployment_source.hpp"
-#include "cli/input/fault_names.hpp"
-#include "cli/input/finding_files.hpp"
 #include "cli/input/project_file.hpp"
-#include "cli/input/saved_scenarios.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/input/unknown_name.hpp"
-#include "formats/history/detect.hpp"
+#include "engine/fault_names.hpp"
+#include "engine/named_scenarios.hpp"
+#include "engine/resolved_scenario.hpp"
 #include "formats/scenario/program_options.hpp"
-#include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
-#include "formats/text/split_command.hpp"
 #include "formats/text/suggest.hpp"
 #include "harness/injection/cluster_faults.hpp"
 #include "harness/injection/named_faults.hpp"
@@ -51,23 +48,6 @@ Checked<std::uint64_t> number(const std::string& flag, const std::string& text) 
 
 bool looks_like_file(const std::string& word) {
   return word.find('/') != std::string::npos || word.ends_with(".toml");
-}
-
-/// A scenario names its program as it was typed, from the folder where it was.
-Checked<void> check_program(const Scenario& scenario) {
-  if (scenario.lock != worker_lock) return {};
-  const std::string& command = scenario.programs.command;
-  const std::vector<std::string> words = split_command(command);
-  std::error_code absent;
-  const bool is_path = !words.empty() && words.front().find('/') != std::string::npos;
-  const fs::path directory = scenario.programs.directory;
-  if (!words.empty() && (!is_path || fs::is_regular_file(directory / words.front(), absent)))
-    return {};
-  return complain({ExitCode::bad_file,
-                   "program not found",
-                   words.empty() ? "command" : words.front(),
-                   {},
-                   "run this command in the directory where the scenario was created"});
 }
 
 Scenario scenario_of_program(const std::string& command, const std::string& directory) {
@@ -369,93 +349,6 @@ Bounds bounds_of(const ScenarioRequest& request) {
   bounds.patience = std::chrono::seconds(request.max_wait);
   bounds.memory = request.max_memory << 20;
   return bounds;
-}
-
-FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
-  Scenario scenario = file.scenario;
-  const Backend* backend = find_backend(scenario.lock);
-  const Workload* workload = find_workload(scenario.workload);
-  for (Fault& fault : scenario.faults) {
-    if (fault.kind == "pause" && find_fault_kind(fault.kind) == nullptr) fault.kind = "gc-pause";
-  }
-  std::vector<RawSetting> lock_settings = file.lock_settings;
-  for (RawSetting& setting : lock_settings) {
-    const std::string name = resolve_setting_alias(setting.name, scenario);
-    if (name != setting.name && std::ranges::count(lock_settings, name, &RawSetting::name) > 0) {
-      return misread(setting.name_at,
-                     fmt::format("{} and {} are the same setting", setting.name, name),
-                     "remove one of them");
-    }
-    setting.name = name;
-  }
-  if (backend != nullptr) {
-    auto settings =
-        resolve_settings(lock_settings, backend->parameters, "the lock " + scenario.lock);
-    if (!settings) return misread(settings.error());
-    scenario.lock_settings = std::move(*settings);
-  }
-  if (workload != nullptr) {
-    auto settings = resolve_settings(file.workload_settings, workload->parameters,
-                                     "the workload " + scenario.workload);
-    if (!settings) return misread(settings.error());
-    scenario.workload_settings = std::move(*settings);
-  }
-  return scenario;
-}
-
-Checked<Scenario> checked_scenario(const std::string& path, std::string_view content,
-                                   const ScenarioFile& file) {
-  FileResult<Scenario> scenario = resolved_scenario(file);
-  if (!scenario) return bad_file(path, content, scenario.error());
-  Checked<void> located = find_checkout(*scenario, path);
-  if (located) located = check_deployment(*scenario, path);
-  if (!located) return complain(located.error());
-  for (const Problem& problem : problems_of(*scenario)) {
-    return bad_file(path, content, FileError{file.place_of(problem.where), problem.what});
-  }
-  fill_defaults(*scenario);
-  if (const Checked<void> there = check_program(*scenario); !there) return complain(there.error());
-  return std::move(*scenario);
-}
-
-Checked<Scenario> load_scenario(const std::string& path) {
-  const FileResult<std::string> content = read_file(path);
-  if (!content) return bad_file(path, {}, content.error());
-  return scenario_in(*content, path);
-}
-
-Checked<Scenario> scenario_in(const std::string& text, const std::string& name) {
-  const FileResult<ScenarioFile> file = read_scenario(text);
-  if (!file) return bad_file(name, text, file.error());
-  return checked_scenario(name, text, *file);
-}
-
-Checked<SavedRun> load_run(const std::string& run) {
-  std::error_code absent;
-  SavedRun saved;
-  const bool folder = fs::is_directory(run, absent);
-  if (!fs::exists(run, absent)) {
-    return complain({ExitCode::bad_file,
-                     "no such file or directory",
-                     run,
-                     {},
-                     "save findings with: lockstep test -o DIR"});
-  }
-  saved.folder = folder ? run : fs::path(run).parent_path().string();
-  saved.scenario_path = folder ? (fs::path(run) / "scenario.toml").string() : run;
-  if (folder && !fs::exists(saved.scenario_path, absent)) {
-    if (const std::string finding = main_finding_in(run); !finding.empty())
-      return load_run(finding);
-    return complain({ExitCode::bad_file,
-                     "this directory has no scenario.toml and no finding",
-                     run,
-                     {},
-                     "save findings with: lockstep test -o DIR"});
-  }
-  Checked<Scenario> scenario = load_scenario(saved.scenario_path);
-  if (!scenario) return complain(scenario.error());
-  saved.scenario = std::move(*scenario);
-  return saved;
 }
 
 }  // namespace lockstep

@@ -1,12 +1,11 @@
 #pragma once
-// From what was typed, or saved, to a Scenario that can be run.
+// From what was typed to a Scenario that can be run.
 
 #include <string>
 #include <vector>
 
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
-#include "formats/scenario/toml.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"
 
@@ -31,25 +30,5 @@ std::string plug_in_flags(const std::vector<std::string>& plugins);
 
 /// What a run may use, as the flags have it.
 Bounds bounds_of(const ScenarioRequest& request);
-
-/// The file's scenario with its settings. The programs and files that it names need not exist.
-FileResult<Scenario> resolved_scenario(const ScenarioFile& file);
-
-/// What was read from a file, checked against the tables and with all defaults filled in; errors
-/// point into its content.
-Checked<Scenario> checked_scenario(const std::string& path, std::string_view content,
-                                   const ScenarioFile& file);
-/// The same for a file that is still to be read.
-Checked<Scenario> load_scenario(const std::string& path);
-/// The same of a text that stands elsewhere; `name` says where, for messages.
-Checked<Scenario> scenario_in(const std::string& text, const std::string& name);
-
-/// A saved run: a folder with scenario.toml, or such a file itself.
-struct SavedRun {
-  std::string folder;  // "" for a file in the current folder
-  std::string scenario_path;
-  Scenario scenario;
-};
-Checked<SavedRun> load_run(const std::string& run);
 
 }  // namespace lockstep

@@ -9,8 +9,8 @@
 #include "backends/backend.hpp"
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/layout.hpp"
-#include "cli/input/fault_names.hpp"
 #include "core/sorting.hpp"
+#include "engine/fault_names.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/text/suggest.hpp"
 #include "formats/wording/plain.hpp"
@@ -99,8 +99,8 @@ tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& type
         fmt::format("list all {} with: lockstep list locks {}", rows.size(), shell_word(typed));
     rows.resize(max_listed_names);
   }
-  std::string note = fmt::format("note: these built-in locks match \"{}\":\n{}",
-                                 printable(typed), help::format_terms(rows, 80));
+  std::string note = fmt::format("note: these built-in locks match \"{}\":\n{}", printable(typed),
+                                 help::format_terms(rows, 80));
   note.pop_back();
   return complain(
       {.what = std::move(what), .excerpt = std::move(note), .advice = std::move(advice)});

@@ -9,6 +9,7 @@
 #include "cli/libraries/files.hpp"
 #include "cli/libraries/row_summary.hpp"
 #include "cli/output/explained_run.hpp"
+#include "cli/output/terminal_observer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/assess/test_renderers.hpp"
 
@@ -34,14 +35,15 @@ std::string LibraryTester::command_for(const Library& library, const FaultColumn
 }
 
 FinishedTest LibraryTester::run(TestJob job, const Library& library, const FaultColumns& columns) {
-  job.request.workers = request_.workers;
+  job.workers = static_cast<unsigned>(request_.workers);
   job.command = command_for(library, columns, job.options.base.seed);
   if (end_ != Clock::time_point::max()) job.budget = end_ - Clock::now();
-  FinishedTest finished = run_test(job, context_.terminal);
+  TerminalObserver observer(context_.terminal);
+  FinishedTest finished = run_test(job, observer);
   finished.report.can_accept_risks = false;
   if (library.lifetime == deployment::Lifetime::nothing) excuse_stuck_lock(finished.report);
   // A test with findings stops its search before the end of its budget.
-  was_interrupted_ |= finished.code == ExitCode::interrupted || finished.search.was_stopped;
+  was_interrupted_ |= finished.was_interrupted || finished.search.was_stopped;
   return finished;
 }
 
@@ -103,7 +105,7 @@ std::optional<ExitCode> LibraryTester::print_test(const Library& library) {
   // A PASS would be about the runs without faults alone.
   if (cell_of(*columns_.front(), finished).cell.runs == 0) return std::nullopt;
   context_.terminal.out << test_output(finished, "", context_);
-  return finished.code;
+  return exit_code_of(finished);
 }
 
 }  // namespace lockstep

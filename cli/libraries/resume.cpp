@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <optional>
 
-#include "cli/build.hpp"
 #include "cli/libraries/table_json.hpp"
 #include "cli/output/signature.hpp"
 #include "core/digest.hpp"
+#include "engine/build.hpp"
 #include "formats/history/detect.hpp"
 
 namespace lockstep {

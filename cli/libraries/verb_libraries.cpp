@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/libraries/library_row.hpp"
 #include "cli/libraries/other_version.hpp"
@@ -13,6 +12,7 @@
 #include "cli/libraries/table_json.hpp"
 #include "cli/libraries/terminal_table.hpp"
 #include "cli/verbs.hpp"
+#include "engine/fault_names.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -150,8 +150,7 @@ Checked<ExitCode> test_all(const Libraries& libraries, const LibrariesRequest& r
   if (output.empty()) return code_of(table);
   if (const Checked<void> ok = save_table(table, tester.files(), output, terminal); !ok)
     return complain(ok.error());
-  if (!terminal.quiet)
-    terminal.err << "Saved to " << printable(output) << ": open index.html\n";
+  if (!terminal.quiet) terminal.err << "Saved to " << printable(output) << ": open index.html\n";
   return code_of(table);
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Prepares a run for diagnose. Every command uses this, so all of them show one cause.
+// What the commands that print an explained run have in common.
 
 #include <string>
 
@@ -8,14 +8,6 @@
 #include "reports/text/answer.hpp"
 
 namespace lockstep {
-
-/// If the run violates a property, adds its trace and its counterfactuals, and selects the property
-/// that a saved scenario is about. `saved` is the scenario that the user named, or null.
-void prepare_diagnosis(Outcome& outcome, const NamedScenario* saved, const Bounds& bounds = {});
-
-/// Runs the scenario with tracing, and calls prepare_diagnosis().
-TimedOutcome explained_run(const Scenario& scenario, const NamedScenario* saved = nullptr,
-                           const Bounds& bounds = {});
 
 /// The color and the detail that the terminal, -q and -v select.
 reports::TextOptions text_options(const VerbContext& context, bool verbose);

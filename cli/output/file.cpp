@@ -14,7 +14,7 @@
 
 #include "cli/output/signature.hpp"
 #include "cli/support/descriptor.hpp"
-#include "core/digest.hpp"
+#include "formats/text/checksum.hpp"
 
 namespace lockstep {
 namespace {
@@ -23,7 +23,6 @@ namespace fs = std::filesystem;
 
 /// A single file has no manifest, so it carries its own checksum if the file system allows that.
 constexpr const char* checksum_attribute = "user.lockstep.checksum";
-constexpr std::size_t checksum_block = std::size_t{1} << 16;
 
 tl::unexpected<Complaint> cannot_write(const std::string& path, const std::string& why,
                                        const std::string& advice) {
@@ -165,24 +164,6 @@ Checked<void> check_overwrite(const std::string& path) {
   return wrong_usage(has_checksum ? "this file was changed after lockstep wrote it"
                                   : "this file exists, and lockstep did not write it as a report",
                      path, "delete the file, or use another path");
-}
-
-std::string checksum_of(std::string_view content) {
-  Digest digest;
-  for (std::size_t at = 0; at < content.size(); at += checksum_block) {
-    digest.fold(content.substr(at, checksum_block));
-  }
-  return fmt::format("{:016x}", digest.value());
-}
-
-std::string checksum_of_file(const fs::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  std::string block(checksum_block, '\0');
-  Digest digest;
-  while (in.read(block.data(), checksum_block).gcount() > 0) {
-    digest.fold(std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
-  }
-  return in.eof() ? fmt::format("{:016x}", digest.value()) : std::string();
 }
 
 bool lies_in(const std::string& path, const std::string& folder) {

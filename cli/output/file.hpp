@@ -16,11 +16,6 @@ Checked<void> check_output_file(const std::string& path);
 /// empty file, and a stream.
 Checked<void> check_overwrite(const std::string& path);
 
-/// Detects accidental changes; it is not cryptographic.
-std::string checksum_of(std::string_view content);
-/// The checksum of the file's content, or an empty string if it cannot be read.
-std::string checksum_of_file(const std::filesystem::path& file);
-
 /// Does the path name a file of that folder? Neither needs to be there; no folder holds nothing.
 bool lies_in(const std::string& path, const std::string& folder);
 

@@ -9,6 +9,7 @@
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/syntax/placed_json.hpp"
+#include "formats/text/checksum.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,10 +7,9 @@
 #include <vector>
 
 #include "cli/output/folder.hpp"
+#include "engine/saved/file_names.hpp"
 
 namespace lockstep {
-
-constexpr const char* manifest_name = ".lockstep-manifest";
 
 /// The content of the manifest for a directory with these files.
 std::string manifest_of(const std::vector<OutputFile>& files);

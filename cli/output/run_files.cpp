@@ -1,30 +1,17 @@
 #include "cli/output/run_files.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 #include "checker/check_result.hpp"
 #include "checker/damage.hpp"
-#include "cli/input/plug_in.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/analysis/counterfactual.hpp"
-#include "harness/analysis/source_lines.hpp"
-#include "harness/plug_in.hpp"
-#include "harness/run.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {
-namespace {
-
-constexpr std::uint64_t most_events_again = 300'000;  // of a run that is repeated with a change
-/// Even a short run of a real cluster has many events.
-constexpr std::uint64_t most_cluster_events_again = 5'000'000;
-
-}  // namespace
 
 std::string written(const Report& report, const Outcome& outcome,
                     const reports::Background& background) {
@@ -75,31 +62,6 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
   return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
 }
 
-void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed,
-                         const CommandWithLock& again) {
-  const bool is_repeatable = outcome.failure.empty() && outcome.diverged.empty();
-  const bool is_cluster = !outcome.record.cluster.groups.empty();
-  const std::uint64_t most_events = is_cluster ? most_cluster_events_again : most_events_again;
-  if (!is_repeatable || outcome.stats.events > most_events) return;
-  std::optional<KnownFix> known;
-  if (fixed != nullptr) {
-    if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;
-    known = {fixed->scenario, fixed->about.fix, "lockstep test " + fixed->name + " --faults saved"};
-    std::ranges::replace(known->text, '\n', ' ');
-    known->text.erase(known->text.find_last_not_of(' ') + 1);  // house: trims trailing blanks
-    if (known->scenario.seed != outcome.scenario.seed) {
-      known->command += " --seed " + std::to_string(outcome.scenario.seed);
-    }
-    known->scenario.seed = outcome.scenario.seed;
-  }
-  find_needed_faults(outcome);
-  try_fixes(outcome, known, again);
-  for (Counterfactual& tried : outcome.counterfactuals) {
-    if (!tried.fix.empty()) tried.change = with_plug_ins(tried.change);
-  }
-  find_source_lines(outcome);
-}
-
 reports::Background background_of(const Outcome& outcome, const NamedScenario& saved) {
   const ScenarioAbout& about = saved.about;
   reports::Background background{
@@ -111,23 +73,12 @@ reports::Background background_of(const Outcome& outcome, const NamedScenario& s
   for (const Lesson& lesson : all_lessons()) {
     if (lesson.scenario == saved.name) background.question = lesson.question;
   }
-  const NamedScenario* fixed = find_named_scenario(saved.name + "-fixed");
-  if (fixed == nullptr || outcome.stats.events > most_events_again) return background;
-  Scenario scenario = fixed->scenario;
-  scenario.seed = outcome.scenario.seed;
-  const bool token = scenario.resource == ResourcePolicy::fence_all &&
-                     outcome.scenario.resource == ResourcePolicy::none;
-  if (token) background.remedy = "With a fencing token";
-  const RunOptions options{.trace = outcome.record.quorum > 1};  // for the servers' lanes
-  background.fixed_outcome = std::make_shared<const Outcome>(watched_run(scenario, options));
+  background.fixed_outcome = run_with_fix(outcome, saved);
+  if (background.fixed_outcome &&
+      background.fixed_outcome->scenario.resource == ResourcePolicy::fence_all &&
+      outcome.scenario.resource == ResourcePolicy::none)
+    background.remedy = "With a fencing token";
   return background;
-}
-
-TimedOutcome timed_run(const Scenario& scenario, bool trace, const Bounds& bounds) {
-  const auto begin = std::chrono::steady_clock::now();
-  TimedOutcome timed{watched_run(scenario, RunOptions{.trace = trace}, bounds), {}};
-  timed.wall = std::chrono::steady_clock::now() - begin;
-  return timed;
 }
 
 }  // namespace lockstep

@@ -6,9 +6,9 @@
 #include <filesystem>
 
 #include "checker/property.hpp"
-#include "cli/input/saved_scenarios.hpp"
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/output/explained_run.hpp"
+#include "engine/named_scenarios.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
@@ -92,20 +92,6 @@ Checked<void> check_property(const std::string& name) {
   const std::string near = did_you_mean(name, known);
   return wrong_usage(fmt::format("there is no property \"{}\"", name), "--property " + name,
                      near.empty() ? "run 'lockstep list properties'" : near);
-}
-
-std::optional<ShrunkRun> shrink_run(const Scenario& found, const ShrinkOptions& options) {
-  const auto small = shrink(found, options);
-  if (!small) return std::nullopt;
-  if (options.out_of_time && options.out_of_time()) return ShrunkRun{found, *small, {}};
-  return ShrunkRun{found, *small, thresholds_of(small->scenario, small->property)};
-}
-
-ShrinkOptions shrinking_within(Duration left) {
-  using Clock = std::chrono::steady_clock;
-  ShrinkOptions options;
-  options.out_of_time = [end = Clock::now() + left] { return Clock::now() >= end; };
-  return options;
 }
 
 std::string tell(const ShrunkRun& run) {

@@ -8,16 +8,9 @@
 #include "cli/output/folder.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "harness/analysis/thresholds.hpp"
-#include "harness/shrink.hpp"
+#include "engine/shrunk_run.hpp"
 
 namespace lockstep {
-
-struct ShrunkRun {
-  Scenario found;
-  Shrunk small;
-  std::vector<Threshold> thresholds;
-};
 
 /// A saved scenario by its name, or a saved run.
 Checked<Scenario> violating_scenario(const std::string& word);
@@ -29,12 +22,6 @@ std::string how_to_find_one(const Scenario& scenario, const std::string& word,
                             const VerbContext& context);
 /// Is there a property of that name? An empty one will do.
 Checked<void> check_property(const std::string& name);
-
-/// Nothing when the Scenario violates nothing, or not that property.
-std::optional<ShrunkRun> shrink_run(const Scenario& found, const ShrinkOptions& options);
-
-/// For so much real time from now on.
-ShrinkOptions shrinking_within(Duration left);
 
 /// "4 clients, 5 faults and 60 s became 2 clients, 1 fault, 1 operation each and 13 s; ...".
 std::string tell(const ShrunkRun& run);

@@ -7,9 +7,9 @@
 
 #include "backends/backend.hpp"
 #include "checker/model.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/scaffold/app_draft.hpp"
 #include "cli/scaffold/workflow.hpp"
+#include "engine/named_scenarios.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "template_files.hpp"
 #include "workloads/workload.hpp"

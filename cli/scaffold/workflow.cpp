@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cli/build.hpp"
+#include "engine/build.hpp"
 #include "formats/text/shell_word.hpp"
 #include "repository.hpp"
 #include "template_files.hpp"

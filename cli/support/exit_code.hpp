@@ -1,6 +1,8 @@
 #pragma once
 // What the program's exit says.
 
+#include "findings/gap.hpp"
+
 namespace lockstep {
 
 enum class ExitCode {
@@ -21,6 +23,11 @@ constexpr ExitCode worse(ExitCode a, ExitCode b) {
     if (a == code || b == code) return code;
   }
   return ExitCode::met;
+}
+
+constexpr ExitCode exit_code_of(TestStatus status) {
+  if (status == TestStatus::pass) return ExitCode::met;
+  return status == TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
 }
 
 }  // namespace lockstep

@@ -10,8 +10,8 @@
 #include <tuple>
 
 #include "checker/property.hpp"
-#include "cli/build.hpp"
 #include "core/digest.hpp"
+#include "engine/build.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/injection/named_faults.hpp"

@@ -6,7 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/damage.hpp"
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/sweep/coverage.hpp"
 #include "cli/sweep/explained_failure.hpp"

@@ -5,7 +5,7 @@
 
 #include "checker/damage.hpp"
 #include "cli/assess/merge_tests.hpp"
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/campaign_rows.hpp"
@@ -13,6 +13,7 @@
 #include "cli/sweep/verdict.hpp"
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
+#include "engine/resolved_scenario.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
@@ -26,7 +27,6 @@
 
 namespace lockstep {
 namespace {
-
 
 struct Content {
   CampaignHead head;

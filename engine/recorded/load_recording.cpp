@@ -162,22 +162,22 @@ Duration time_for_two_turns(const RecordedRequests& requests, const Deployment& 
 
 }  // namespace
 
-Checked<void> check_recording_files(const TestJob& job) {
+std::optional<UnreadableFile> unreadable_recording_of(const TestJob& job) {
   const Scenario& base = job.options.base;
-  if (!runs_deployment(base) || job.has_only_saved_runs) return {};
+  if (!runs_deployment(base) || job.has_only_saved_runs) return std::nullopt;
   const auto loaded = deployment::deployment_of(base);
-  if (!loaded) return {};
+  if (!loaded) return std::nullopt;
   for (const deployment::Load& load : (*loaded)->loads) {
     if (!load.source || !load.source->error || base.programs.recorded) continue;
     const std::filesystem::path file =
         std::filesystem::path((*loaded)->directory) / load.source->har;
-    return bad_file(std::filesystem::proximate(file), {}, *load.source->error);
+    return UnreadableFile{std::filesystem::proximate(file), *load.source->error};
   }
-  if ((*loaded)->openapi.empty()) return {};
+  if ((*loaded)->openapi.empty()) return std::nullopt;
   const auto operations = deployment::read_openapi((*loaded)->openapi);
   if (!operations)
-    return bad_file(std::filesystem::proximate((*loaded)->openapi), {}, operations.error());
-  return {};
+    return UnreadableFile{std::filesystem::proximate((*loaded)->openapi), operations.error()};
+  return std::nullopt;
 }
 
 TestJob with_recorded_loads(TestJob job, TestProgress& progress,
@@ -206,7 +206,7 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
                                "Give it more time, or record fewer tests."}}};
   }
   base.programs.recorded = SharedLoads(deployment::sealed(loads, *deployment));
-  if (!deployment->duration && !job.request.scenario.duration)
+  if (!deployment->duration && !job.has_given_duration)
     base.duration = std::max(base.duration, time_for_two_turns(loads.requests, *deployment));
   return job;
 }

@@ -8,8 +8,12 @@
 
 namespace lockstep {
 
-/// Refuses a HAR file or an OpenAPI file that the job needs and that cannot be read.
-Checked<void> check_recording_files(const TestJob& job);
+struct UnreadableFile {
+  std::string path;
+  FileError error;
+};
+/// The first HAR file or OpenAPI file that the job needs and that cannot be read.
+std::optional<UnreadableFile> unreadable_recording_of(const TestJob& job);
 
 /// Runs the tests, replays the recordings, and sets ProgramRun::recorded and TestJob::recording.
 TestJob with_recorded_loads(TestJob job, TestProgress& progress, std::function<bool()> should_stop);

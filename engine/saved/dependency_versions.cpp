@@ -7,9 +7,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "cli/build.hpp"
-#include "cli/output/file.hpp"
+#include "engine/build.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
+#include "formats/text/checksum.hpp"
 #include "formats/text/split_command.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/server_version.hpp"

@@ -8,9 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/input/finding_files.hpp"
-#include "cli/output/file.hpp"
-#include "cli/output/manifest.hpp"
+#include "engine/saved/file_names.hpp"
+#include "formats/text/checksum.hpp"
 
 namespace lockstep {
 namespace {

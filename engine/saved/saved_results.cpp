@@ -7,7 +7,6 @@
 
 #include "engine/saved/dependency_versions.hpp"
 #include "engine/test/acceptance.hpp"
-#include "engine/test/race_test.hpp"
 #include "findings/ledger_gaps.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/wording/plain.hpp"
@@ -48,17 +47,17 @@ SavedFindingResult result_of_saved(const SavedRunOfTest& saved, const assess::Sa
 
 bool is_accepted_finding(const SavedRunOfTest& saved, const TestJob& job) {
   if (saved.notes.is_bug) return false;
-  if (acceptance_of(job, saved.notes.id)) return true;
+  if (acceptance_of(job.accepted, saved.notes.id)) return true;
   if (saved.notes.race.empty()) return false;
-  return job.reasons.contains(saved.notes.race) ||
-         std::ranges::count(job.request.accepted, saved.notes.race) > 0;
+  return job.accepted.reasons.contains(saved.notes.race) ||
+         std::ranges::count(job.accepted.typed, saved.notes.race) > 0;
 }
 
 /// An entry on the command line may cover the race in other words than the finding has.
 bool may_pass_by_acceptance(const SavedRunOfTest& saved, const TestJob& job) {
   const auto accepts_data = [](const std::string& id) { return !accepted_data_in(id).empty(); };
   return saved.notes.id == not_serializable_risk &&
-         std::ranges::any_of(job.request.accepted, accepts_data);
+         std::ranges::any_of(job.accepted.typed, accepts_data);
 }
 
 Gap gap_of_lapse(const SavedRunOfTest& saved, const TestJob& job) {

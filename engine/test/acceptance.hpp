@@ -1,18 +1,31 @@
 #pragma once
-// The risks that --accept and the table [accept] name, and the margins that they rely on.
+// The risks that the user accepts, and the margins that this relies on.
 
-#include "cli/input/project_file.hpp"
-#include "engine/test/test_job.hpp"
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "findings/test_report.hpp"
 
 namespace lockstep {
 
-Checked<void> accept_typed_risks(TestJob& job);
-/// A margin from the command line wins over that of the file.
-Checked<void> accept_risks_of_file(TestJob& job, const ProjectFile& project);
+constexpr std::string_view all_risks = "risks";
 
-/// The reason for which a risk is accepted, which is empty for --accept.
-std::optional<std::string> acceptance_of(const TestJob& job, const std::string& risk);
+/// Each entry names a risk, the data of a race, or all_risks.
+struct Acceptance {
+  std::vector<std::string> typed{};               // the entries of the command line
+  std::map<std::string, std::string> reasons{};   // by the entries of lockstep.toml
+  std::map<std::string, std::int64_t> margins{};  // by risk
+};
+
+/// The names of --faults also work as entries.
+bool names_risk(const std::string& entry, const std::string& risk);
+/// "stats.hits" for "not-serializable:stats.hits"; empty for any other identifier.
+std::string accepted_data_in(const std::string& id);
+/// The reason for which a risk is accepted, which is empty for a typed entry.
+std::optional<std::string> acceptance_of(const Acceptance& accepted, const std::string& risk);
 
 /// A margin that the user relies on, but that could not be measured, rules out a pass.
 void check_margins(TestReport& report);

@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/assess/other_lock.hpp"
-#include "cli/input/scenario_source.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/catalog/defects.hpp"
@@ -38,21 +36,20 @@ Scenario with_lock_of(Scenario run, const DrawOptions& other) {
 
 class Recommender {
  public:
-  Recommender(const TestJob& job, FinishedTest& finished, WorkerPool& pool,
+  Recommender(const TestJob& job, TestReport& report, WorkerPool& pool,
               const std::function<bool()>& should_stop)
-      : job_(job), finished_(finished), pool_(pool), should_stop_(should_stop) {}
+      : job_(job), report_(report), pool_(pool), should_stop_(should_stop) {}
 
   void fix_bugs(const Defect& defect) {
     Fix fix{.text = defect.description + " " + defect.fix};
-    if (const std::uint64_t runs = passing_runs(defect, FindingKind::bug); runs > 0) {
+    if (const std::optional<Passed> passed = try_correction(defect, FindingKind::bug)) {
       fix = {fmt::format("{} With this fix, {} showed no bug in {} with the same faults.", fix.text,
-                         defect.corrected, counted(runs, "run")),
-             true, "lockstep test" + words_of(request_for(defect), true)};
+                         defect.corrected, counted(passed->runs, "run")),
+             true, passed->command};
     }
-    for (Finding& finding : finished_.report.findings) {
+    for (Finding& finding : report_.findings) {
       // A built-in scenario has a fix of its own.
-      const bool is_target = job_.request.scenario.lock == job_.options.base.lock;
-      if (is_target || !finding.diagnosis.fix.verified) finding.diagnosis.fix = fix;
+      if (job_.names_lock || !finding.diagnosis.fix.verified) finding.diagnosis.fix = fix;
     }
   }
 
@@ -62,69 +59,66 @@ class Recommender {
     const auto needs_tokens = [](const Finding& one) {
       return one.diagnosis.fix.is_fencing || one.diagnosis.fix.verified;
     };
-    if (std::ranges::none_of(finished_.report.findings, needs_tokens)) return;
-    const std::uint64_t runs = passing_runs(other, FindingKind::risk);
-    for (Finding& finding : finished_.report.findings) {
-      if (runs == 0 || !needs_tokens(finding)) continue;
+    if (std::ranges::none_of(report_.findings, needs_tokens)) return;
+    const std::optional<Passed> passed = try_correction(other, FindingKind::risk);
+    for (Finding& finding : report_.findings) {
+      if (!passed || !needs_tokens(finding)) continue;
       finding.diagnosis.fix = {
           fmt::format("Use a replicated lock with fencing tokens, and make the resource reject old "
                       "ones. {} then passed {} with the same faults.",
-                      other.corrected, counted(runs, "run")),
-          true, "lockstep test" + words_of(request_for(other), true)};
+                      other.corrected, counted(passed->runs, "run")),
+          true, passed->command};
     }
   }
 
  private:
-  ScenarioRequest request_for(const Defect& defect) const {
-    ScenarioRequest request;
-    request.lock = defect.corrected;
-    for (const auto& [name, value] : defect.settings)
-      request.settings.push_back(fmt::format("{}={}", name, value));
-    if (!defect.resource.empty()) request.resource = defect.resource;
-    return with_setup_of(job_.request.scenario, request);
-  }
+  struct Passed {
+    std::uint64_t runs = 0;
+    std::string command;
+  };
 
   /// Tries the corrected lock in the failing runs, and then under their faults, because different
-  /// timing alone may save one run. Returns zero if it has a finding of this kind or a worse one.
-  std::uint64_t passing_runs(const Defect& defect, FindingKind kind) {
-    if (defect.corrected.empty()) return 0;
-    const Checked<DrawOptions> options = drawing(request_for(defect));
-    if (!options) return 0;
+  /// timing alone may save one run. Returns nothing if it has a finding of this kind or a worse
+  /// one.
+  std::optional<Passed> try_correction(const Defect& defect, FindingKind kind) {
+    if (defect.corrected.empty() || !job_.test_of_correction) return std::nullopt;
+    const std::optional<OtherTest> test = job_.test_of_correction(defect);
+    if (!test) return std::nullopt;
     assess::FaultSelection selection{.is_all = false};
     std::vector<assess::SavedTrial> failing;
-    for (const Finding& finding : finished_.report.findings) {
+    for (const Finding& finding : report_.findings) {
       if (finding.kind != kind) continue;
       for (const assess::Condition& one : finding.conditions) selection.risks.insert(one.id);
-      Scenario run = with_lock_of(finding.run.scenario, *options);
+      Scenario run = with_lock_of(finding.run.scenario, test->options);
       if (kind == FindingKind::bug && problems_of(run).empty())
         failing.push_back({std::move(run), finding.conditions});
     }
-    assess::NarrowedPlan plan(assess::plan_for_model(*options, selection), selection,
+    assess::NarrowedPlan plan(assess::plan_for_model(test->options, selection), selection,
                               std::move(failing));
     constexpr std::uint64_t least_runs = 50;
     const assess::Findings findings = assess::search(
         plan, {.runs = least_runs, .bounds = job_.bounds, .should_stop = should_stop_}, pool_);
     const bool fails = std::ranges::any_of(
         findings.list, [kind](const assess::FailedTrial& one) { return one.symptom.kind <= kind; });
-    return fails || findings.was_stopped || findings.tested.empty() ? 0 : findings.runs;
+    if (fails || findings.was_stopped || findings.tested.empty()) return std::nullopt;
+    return Passed{findings.runs, test->command};
   }
 
   const TestJob& job_;
-  FinishedTest& finished_;
+  TestReport& report_;
   WorkerPool& pool_;
   const std::function<bool()>& should_stop_;
 };
 
 }  // namespace
 
-void recommend_locks(const TestJob& job, FinishedTest& finished, WorkerPool& pool,
+void recommend_locks(const TestJob& job, TestReport& report, WorkerPool& pool,
                      const std::function<bool()>& should_stop) {
-  Recommender recommender(job, finished, pool, should_stop);
-  TestReport& report = finished.report;
+  Recommender recommender(job, report, pool, should_stop);
   const Backend& lock = *find_backend(job.options.base.lock);
   const Defect* const defect = defect_of(lock.name);
   if (status_of(report) != TestStatus::bug) {
-    if (lock.quorum > 1 && job.request.scenario.lock == lock.name) recommender.fence_quorum();
+    if (lock.quorum > 1 && job.names_lock) recommender.fence_quorum();
     if (defect != nullptr && job.options.given.empty() && job.selection.is_all)
       report.warnings.push_back("this lock has a known defect, which no run showed as a bug. " +
                                 defect->description);

@@ -3,11 +3,9 @@
 #include <functional>
 #include <tuple>
 
-#include "cli/assess/other_lock.hpp"
-#include "cli/input/saved_scenarios.hpp"
-#include "cli/input/scenario_source.hpp"
-#include "cli/output/run_files.hpp"
 #include "core/cancellation.hpp"
+#include "engine/named_scenarios.hpp"
+#include "engine/single_run.hpp"
 #include "engine/test/acceptance.hpp"
 #include "engine/test/misconduct_words.hpp"
 #include "harness/analysis/counterfactual.hpp"
@@ -54,7 +52,7 @@ void Investigation::shrink() {
   }
   const assess::Symptom& symptom = reduction_.symptom();
   const std::optional<std::string> reason =
-      symptom.kind == FindingKind::risk ? acceptance_of(job, symptom.id) : std::nullopt;
+      symptom.kind == FindingKind::risk ? acceptance_of(job.accepted, symptom.id) : std::nullopt;
   finding_.id = symptom.id;
   finding_.kind = symptom.kind;
   finding_.accepted = reason.has_value();
@@ -92,7 +90,8 @@ void Investigation::measure_margin() {
   if (scale == nullptr || finding_.kind != FindingKind::risk || !job.measures_margins ||
       !finding_.run.failure.empty() || std::exchange(is_measured_, true))
     return;
-  if (job.margins.contains(finding_.id)) finding_.relied_on = job.margins.at(finding_.id);
+  if (job.accepted.margins.contains(finding_.id))
+    finding_.relied_on = job.accepted.margins.at(finding_.id);
   const TestProgress::Phase phase(context_.progress, "measuring the margin of " + finding_.id);
   const CancellationScope scope(context_.ends_explaining);
   finding_.margin = assess::measure_margin(
@@ -109,18 +108,10 @@ Finding Investigation::take_finding(const assess::FailedTrial& latest) {
 
 /// The test of this risk alone, with the user's settings. It is empty unless a lock was named.
 std::string Investigation::command_for_risk(const std::string& lock) const {
-  ScenarioRequest request = context_.job.request.scenario;
-  if (finding_.kind != FindingKind::risk || request.lock != context_.job.options.base.lock ||
-      find_fault_type(finding_.id) == nullptr)
-    return "";
-  if (lock != request.lock) {
-    ScenarioRequest other;
-    other.lock = lock;
-    request = with_setup_of(request, other);
-  }
-  request.resource.reset();  // The fix adds its own.
-  request.faults = {finding_.id};
-  return "lockstep test" + words_of(request, true);
+  const TestJob& job = context_.job;
+  const bool is_fault =
+      finding_.kind == FindingKind::risk && find_fault_type(finding_.id) != nullptr;
+  return is_fault && job.names_lock ? job.command_for_risk(finding_.id, lock) : "";
 }
 
 std::optional<assess::Misconduct> Investigation::misconduct_in(const Outcome& run) const {

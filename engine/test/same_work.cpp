@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
 #include "harness/assess/experiments/margins.hpp"
 #include "harness/search/default_faults.hpp"
@@ -38,21 +37,21 @@ bool compares_models(const std::vector<TestJob>& jobs) {
   return std::ranges::count_if(jobs, has_chosen_work) > 1;
 }
 
-void measure_with_same_work(const std::vector<TestJob>& jobs, std::vector<FinishedTest>& tests) {
+void measure_with_same_work(const std::vector<TestJob>& jobs, std::vector<FinishedTest>& tests,
+                            const JobObserver& observer) {
   std::map<std::string, Duration> longest;  // by risk
   for (const FinishedTest& test : tests) {
-    if (test.code == ExitCode::interrupted) return;
+    if (test.was_interrupted) return;
     for (const Finding& one : test.report.findings) {
       if (one.margin) longest[one.id] = std::max(longest[one.id], one.margin->work);
     }
   }
-  InterruptScope interrupt;
   for (std::size_t i = 0; i < tests.size(); ++i) {
     const TestJob& job = jobs[i];
     if (!has_chosen_work(job)) continue;
     const auto begin = std::chrono::steady_clock::now() - tests[i].report.wall;
     const CancellationScope scope([&] {
-      return interrupt.flag() ||
+      return observer.interrupted() ||
              (job.budget && std::chrono::steady_clock::now() - begin >= *job.budget);
     });
     for (Finding& one : tests[i].report.findings) {
@@ -61,7 +60,7 @@ void measure_with_same_work(const std::vector<TestJob>& jobs, std::vector<Finish
       if (const auto margin = margin_with_work(job, *scale_of(one.id), failing, longest[one.id]))
         one.margin = margin;
     }
-    if (interrupt.flag()) tests[i].code = ExitCode::interrupted;
+    tests[i].was_interrupted = observer.interrupted();
   }
 }
 

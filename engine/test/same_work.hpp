@@ -13,6 +13,7 @@ bool compares_models(const std::vector<TestJob>& jobs);
 
 /// For each fault, measures all margins with the longest work that any of them has. A margin that
 /// an acceptance relies on is kept, so that no status depends on the other targets.
-void measure_with_same_work(const std::vector<TestJob>& jobs, std::vector<FinishedTest>& tests);
+void measure_with_same_work(const std::vector<TestJob>& jobs, std::vector<FinishedTest>& tests,
+                            const JobObserver& observer);
 
 }  // namespace lockstep

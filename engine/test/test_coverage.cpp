@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/assess/dry_run.hpp"
-#include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "harness/assess/status/obligations.hpp"
@@ -26,16 +24,6 @@ std::string more_time(const TestJob& job, Duration estimate) {
   const std::string needed =
       estimate > *job.budget ? fmt::format(", or raise it to {}s", seconds) : "";
   return fmt::format("Give it more time: remove --budget{}. --shard can split the work.", needed);
-}
-
-std::vector<assess::RequestedFault> requested_faults(const TestJob& job) {
-  std::vector<assess::RequestedFault> faults;
-  for (const std::string& fault : job.request.scenario.faults) {
-    ScenarioRequest sweep = job.request.scenario;
-    sweep.faults = {fault};
-    faults.push_back({fault, selection_of(fault), "lockstep sweep" + words_of(sweep, false)});
-  }
-  return faults;
 }
 
 std::vector<std::string> replaced_servers(const Scenario& scenario) {
@@ -100,16 +88,16 @@ assess::SearchScope scope_of(const TestJob& job, const assess::Plan& plan, const
   assess::SearchScope scope{.is_program = plan.type().is_program,
                             .is_cluster = !server_groups_of(base).empty(),
                             .is_shard = job.shard.count > 1,
-                            .is_quick = job.request.runs == 1,
+                            .is_quick = job.runs == 1,
                             .has_only_saved_runs = job.has_only_saved_runs,
                             .selection = job.selection,
-                            .faults = requested_faults(job),
+                            .faults = job.requested_faults,
                             .was_interrupted = end.was_interrupted,
                             .more_time = more_time(job, end.estimate),
                             .doubtful_check = end.doubtful_check,
                             .relies_on_comparison = end.relies_on_comparison,
                             .lock = base.lock,
-                            .requested_runs = job.request.runs.value_or(0),
+                            .requested_runs = job.runs.value_or(0),
                             .experiments = end.experiments};
   if (scope.is_program) scope.omissions = replaced_servers(base);
   if (!omissions_of(base).empty()) scope.omissions.emplace_back("what --dry-run lists as not used");

@@ -1,5 +1,5 @@
 #pragma once
-// A request for `lockstep test`, checked.
+// What a test is to do.
 
 #include <functional>
 #include <map>
@@ -7,13 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "cli/input/finding_files.hpp"
-#include "cli/requests.hpp"
-#include "cli/support/complaint.hpp"
 #include "engine/recorded/recording_notes.hpp"
+#include "engine/saved/finding_files.hpp"
+#include "engine/test/acceptance.hpp"
 #include "findings/ledger.hpp"
 #include "harness/assess/plan/narrowed_plan.hpp"
+#include "harness/assess/status/gaps.hpp"
 #include "harness/campaign/shard.hpp"
+#include "harness/catalog/defects.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"
 
@@ -33,35 +34,58 @@ struct SavedRunOfTest {
   bool is_variant = false;    // It was saved for the same program with other arguments.
 };
 
-struct TestJob {
-  TestRequest request;  // with the options of lockstep.toml that apply to the search
+/// The test of another built-in lock with the user's setup.
+struct OtherTest {
   DrawOptions options;
+  std::string command;
+};
+
+struct TestJob {
+  std::string target{};   // as it was typed
+  std::string project{};  // the path of the target's lockstep.toml
+  std::string file{};     // that file, or else the tested program or scenario
+  bool names_lock = false;
+  DrawOptions options{};
+  bool has_given_seed = false;
+  bool has_given_duration = false;
+  assess::FaultSelection selection{};
+  std::vector<assess::RequestedFault> requested_faults{};
+  bool always_compares_data = false;  // with the serial orders, even if there are invariants
+  Acceptance accepted{};
+
   Bounds bounds{};
   std::optional<Duration> budget{};
-  std::string command{};  // runs the same test
+  std::optional<std::uint64_t> runs{};
+  unsigned workers = 0;
   Shard shard{};
-  std::string target{};                          // as it was typed
-  std::string project{};                         // the path of the target's lockstep.toml
-  std::map<std::string, std::string> reasons{};  // for the risks that this file accepts
-  assess::FaultSelection selection{};
+  bool measures_margins = true;
+  bool shows_every_cause = true;  // The short report has only that of its first risk.
+
+  std::string command{};  // runs the same test
+  /// The fixes of a built-in lock need these two. The first is given a risk and a lock, and returns
+  /// the command that tests only that risk, or an empty text.
+  std::function<std::string(const std::string&, const std::string&)> command_for_risk{};
+  std::function<std::optional<OtherTest>(const Defect&)> test_of_correction{};
+
   std::vector<SavedRunOfTest> saved{};
+  std::vector<SavedRunOfTest> saved_comparisons{};  // the findings of the serial oracle
   bool has_only_saved_runs = false;
   std::string findings_directory{};  // empty if the test uses none
   bool saves_findings = false;
-  std::vector<std::string> warnings{};
-  std::vector<SavedRunOfTest> saved_comparisons{};  // the findings of the serial oracle
-  std::map<std::string, std::int64_t> margins{};    // that the acceptance of a risk relies on
-  bool measures_margins = true;
-  bool shows_every_cause = true;  // The short report has only that of its first risk.
-  RecordingNotes recording{};
+  std::string target_key{};           // FindingNotes::target for its new findings
   TestLedger findings_without_run{};  // such as those that are unreadable
   std::vector<std::string> findings_of_other_targets{};
   std::vector<std::string> known_findings{};   // the names of all in `findings_directory`
   std::map<std::string, std::string> files{};  // FindingNotes::files for its new findings
+
+  std::vector<std::string> warnings{};
+  RecordingNotes recording{};
 };
 
-/// The target is `request.scenario.lock`.
-Checked<TestJob> test_job_of(const TestRequest& request);
+/// Call it once the job has its options and bounds. It decides what the search may not change.
+void keep_setup_of_target(TestJob& job, bool is_scenario);
+/// Adds the published failures of a buggy variant as saved runs.
+void add_known_scenarios(TestJob& job);
 
 /// For real programs that no command line describes. The test keeps the scenario's clients and
 /// lease, and saves no findings.
@@ -74,7 +98,7 @@ TestJob with_warm_up(TestJob job, std::function<bool()> should_stop);
 /// The conditions that one word of --faults selects.
 assess::FaultSelection selection_of(const std::string& fault);
 
-/// The command line for the same test, without the options for output.
-std::string test_command(const TestRequest& request, Duration budget);
+/// What the target's Compose file has that is not used, as sentences.
+std::vector<std::string> omissions_of(const Scenario& scenario);
 
 }  // namespace lockstep

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -41,18 +40,16 @@ Duration cpu_time_of_tree(const std::string& pid) {
 
 }  // namespace
 
-TestProgress::TestProgress(Terminal& terminal, Duration limit)
-    : terminal_(terminal),
-      display_(terminal, {}),
+TestProgress::TestProgress(JobObserver& observer, Duration limit)
+    : observer_(observer),
       limit_(limit),
       cpu_before_(cpu_time_of_tree("self")),
       runs_before_(finished_runs()) {
-  if (terminal.quiet) return;
-  try {
-    ticker_ = std::jthread([this](const std::stop_token& stop) { keep_showing(stop); });
-  } catch (const std::system_error&) {
-    announce("note: progress is not shown, because the system has no more threads");
-  }
+  observer_.watch([this] { return line(); });
+}
+
+TestProgress::~TestProgress() {
+  observer_.watch(nullptr);
 }
 
 TestProgress::Phase::Phase(TestProgress& progress, std::string name) : progress_(progress) {
@@ -71,25 +68,6 @@ TestProgress::Phase::~Phase() {
   progress_.work_grew_ += lost;
 }
 
-void TestProgress::keep_showing(const std::stop_token& stop) {
-  std::condition_variable_any sleeper;
-  std::unique_lock lock(mutex_);
-  bool has_shown = false;
-  while (!sleeper.wait_for(lock, stop, 100ms, [&] { return stop.stop_requested(); })) {
-    if (!display_.due() && (has_shown || Clock::now() - begin_ < 1s)) continue;
-    // A line that wraps could not be erased.
-    display_.show(terminal_.err_is_terminal ? line().substr(0, terminal_.width - 3) : line());
-    has_shown = true;
-  }
-}
-
-void TestProgress::announce(const std::string& message) {
-  if (terminal_.quiet) return;
-  const std::lock_guard lock(mutex_);
-  terminal_.err << (terminal_.err_is_terminal ? "\r\x1b[K" : "") << printable(message) << "\n"
-                << std::flush;
-}
-
 void TestProgress::note(const assess::Symptom& symptom) {
   const std::lock_guard lock(mutex_);
   if (found_.contains({symptom.kind, symptom.id})) return;
@@ -100,16 +78,18 @@ void TestProgress::note(const assess::Symptom& symptom) {
 
 void TestProgress::update(const assess::SearchProgress& progress,
                           const std::optional<assess::Symptom>& symptom) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   const Clock::time_point now = Clock::now();
   if (progress.is_new_round) last_round_ = now - std::exchange(round_began_, now);
   if (progress.is_new_round || progress.work_done != search_.work_done) work_grew_ = now;
   search_ = progress;
   if (symptom) note(*symptom);
-  if (symptom && symptom->property == assess::program_error_property &&
-      !progress.program_error.empty() && !std::exchange(has_shown_error_, true))
-    announce("note: a program failed: " + progress.program_error);
   if (progress.work_planned > 0) estimate_ = now - begin_ + time_needed();
+  if (!symptom || symptom->property != assess::program_error_property ||
+      progress.program_error.empty() || std::exchange(has_shown_error_, true))
+    return;
+  lock.unlock();
+  announce("note: a program failed: " + progress.program_error);
 }
 
 void TestProgress::update(const directed::RaceProgress& progress) {
@@ -139,6 +119,7 @@ Duration TestProgress::time_needed() const {
 }
 
 std::string TestProgress::line() const {
+  const std::lock_guard lock(mutex_);
   const auto count = [this](FindingKind kind) {
     const auto found =
         std::ranges::count_if(found_, [kind](const auto& one) { return one.first.first == kind; });

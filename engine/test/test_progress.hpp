@@ -1,5 +1,5 @@
 #pragma once
-// Shows how far a test has come and how long it will take, and notes when each finding appeared.
+// Knows how far a test has come and how long it will take, and notes when each finding appeared.
 
 #include <chrono>
 #include <list>
@@ -7,16 +7,15 @@
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 
-#include "cli/sweep/progress.hpp"
+#include "engine/job_observer.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/directed/races/race_search.hpp"
 
 namespace lockstep {
 
-/// Several threads may use it at once. Its own thread shows the line, also during a long run.
+/// Several threads may use it at once.
 class TestProgress {
  public:
   /// While it lives, the line names this work instead of the search.
@@ -33,7 +32,10 @@ class TestProgress {
   };
 
   /// `limit` is the time after which the search ends at the latest.
-  TestProgress(Terminal& terminal, Duration limit);
+  TestProgress(JobObserver& observer, Duration limit);
+  TestProgress(const TestProgress&) = delete;
+  TestProgress& operator=(const TestProgress&) = delete;
+  ~TestProgress();
 
   void update(const assess::SearchProgress& progress,
               const std::optional<assess::Symptom>& symptom);
@@ -41,8 +43,7 @@ class TestProgress {
   void update(const directed::RaceProgress& progress);
   /// Returns the times of the first call for that race, as `time_to` does.
   std::pair<Duration, Duration> note_race(FindingKind kind, const std::string& requests);
-  /// Prints a line that stays.
-  void announce(const std::string& message);
+  void announce(const std::string& message) { observer_.announce(message); }
   /// Notes the time at which a run first showed the symptom.
   void note(const assess::Symptom& symptom);
 
@@ -55,13 +56,11 @@ class TestProgress {
  private:
   using Clock = std::chrono::steady_clock;
 
-  void keep_showing(const std::stop_token& stop);
   Duration time_needed() const;
   std::string time_left_text(Duration needed) const;
   std::string line() const;
 
-  Terminal& terminal_;
-  Progress display_;
+  JobObserver& observer_;
   Duration limit_;
   Clock::time_point begin_ = Clock::now();
   Clock::time_point round_began_ = begin_;
@@ -79,7 +78,6 @@ class TestProgress {
   Clock::time_point work_grew_ = begin_;
   bool has_shown_error_ = false;
   mutable std::recursive_mutex mutex_;
-  std::jthread ticker_;  // last, because it uses the other members
 };
 
 }  // namespace lockstep

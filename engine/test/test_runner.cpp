@@ -4,10 +4,8 @@
 
 #include <atomic>
 #include <chrono>
-#include <filesystem>
 #include <mutex>
 
-#include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
 #include "engine/recorded/endpoint_report.hpp"
 #include "engine/recorded/load_recording.hpp"
@@ -15,6 +13,7 @@
 #include "engine/test/acceptance.hpp"
 #include "engine/test/catalog_fixes.hpp"
 #include "engine/test/investigation.hpp"
+#include "engine/test/race_coverage.hpp"
 #include "engine/test/race_test.hpp"
 #include "engine/test/test_coverage.hpp"
 #include "engine/test/test_progress.hpp"
@@ -46,23 +45,25 @@ std::unique_ptr<assess::NarrowedPlan> plan_for(const TestJob& job) {
 
 class TestRun {
  public:
-  TestRun(const TestJob& job, Terminal& terminal)
-      : is_quiet_(terminal.quiet),
-        progress_(terminal, job.budget.value_or(longest_test)),
+  TestRun(const TestJob& job, JobObserver& observer)
+      : is_quiet_(!observer.wants_progress()),
+        is_interrupted_(observer.interrupted()),
+        progress_(observer, job.budget.value_or(longest_test)),
         job_(prepared(job)),
         plan_(plan_for(job_)),
-        pool_(static_cast<unsigned>(job.request.workers)) {}
+        pool_(job.workers) {}
 
   FinishedTest run() {
     assess::Findings findings = search();
     const TestProgress::Phase phase(progress_, "completing the report");
     SearchEnd end{.estimate = progress_.estimate()};
     std::vector<Finding> all = investigate(findings, end);
-    RaceTest races(job_, findings, plan_->type());
-    if (!end.doubtful_check) std::ranges::move(find_races(races), std::back_inserter(all));
-    end.relies_on_comparison = races.was_only_check();
-    end.experiments = races.result().experiments;
-    end.was_interrupted = interrupt_.flag();
+    TestedRaces races = races_before_search(job_, findings, plan_->type());
+    if (!end.doubtful_check)
+      std::ranges::move(find_races(races, findings), std::back_inserter(all));
+    end.relies_on_comparison = races.has_run && races.is_only_check;
+    end.experiments = races.result.experiments;
+    end.was_interrupted = is_interrupted_;
     const assess::SearchScope scope = scope_of(job_, *plan_, end);
     FinishedTest finished{coverage_report(*plan_, findings, job_, scope)};
     TestReport& report = finished.report;
@@ -70,9 +71,9 @@ class TestRun {
       report.findings.push_back(std::move(all[i]));
     name_findings(report.findings);
     report_saved_runs(job_, plan_->results(), assess::could_show_fix(findings, scope), report);
-    races.complete(report);
+    report_races(races, job_, findings, report);
     settle_saved_findings(job_, report);
-    report_endpoints(job_, findings, races.result(), report);
+    report_endpoints(job_, findings, races.result, report);
     for (const auto& [fault, symptom] : findings.failures) {
       const auto shrunk = shrunk_.find(symptom.id);
       report.failures[fault] =
@@ -80,14 +81,14 @@ class TestRun {
     }
     report.results = results_by_fault(findings, report);
     if (!plan_->type().is_program)
-      recommend_locks(job_, finished, pool_, [this] { return has_used(explain_percent); });
+      recommend_locks(job_, report, pool_, [this] { return has_used(explain_percent); });
     check_margins(report);
     std::ranges::move(gaps_of(report.ledger), std::back_inserter(report.gaps));
     warn_about_time(report);
     finished.search = findings;
     report.first_bug = progress_.first_bug();
     report.wall = Clock::now() - begin_;
-    finished.code = interrupt_.flag() ? ExitCode::interrupted : exit_code_of(status_of(report));
+    finished.was_interrupted = is_interrupted_;
     return finished;
   }
 
@@ -109,7 +110,7 @@ class TestRun {
 
   assess::Findings search() {
     assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
-                                  job_.request.runs,
+                                  job_.runs,
                                   job_.bounds,
                                   job_.shard.index,
                                   job_.shard.count,
@@ -124,22 +125,21 @@ class TestRun {
     return assess::search(*plan_, options, pool_);
   }
 
-  std::vector<Finding> find_races(RaceTest& races) {
+  std::vector<Finding> find_races(TestedRaces& races, const assess::Findings& findings) {
     std::optional<CancellationScope> scope;
     scope.emplace([this, end = Clock::now() + longest_test] {
       return has_used(search_percent) || (!job_.budget && Clock::now() >= end);
     });
-    races.run(pool_, progress_);
+    search_races(races, job_, findings, pool_, progress_);
     scope.reset();
     scope.emplace([this] { return has_used(explain_percent); });
     const TestProgress::Phase phase(progress_, "finding the source lines");
-    return races.take_findings(pool_);
+    return take_findings(races, job_, plan_->type(), pool_);
   }
 
   /// Without a budget, only the searches for faults and for races have a limit.
   bool has_used(const TestJob& job, std::int64_t percent) {
-    return interrupt_.flag() ||
-           (job.budget && Clock::now() - begin_ >= *job.budget / 100 * percent);
+    return is_interrupted_ || (job.budget && Clock::now() - begin_ >= *job.budget / 100 * percent);
   }
   bool has_used(std::int64_t percent) { return has_used(job_, percent); }
 
@@ -164,8 +164,7 @@ class TestRun {
     progress_.note(found.symptom);
     const std::unique_lock lock(early_mutex_, std::try_to_lock);
     // A search with a limit needs its time, or ends at once. Shrinking needs the type of the lock.
-    const bool may_explain =
-        early.is_kept && !job_.budget && !job_.request.runs && plan_->is_complete();
+    const bool may_explain = early.is_kept && !job_.budget && !job_.runs && plan_->is_complete();
     if (!lock || early_ || (has_announced_ && !may_explain) || doubted_.contains(found.symptom.id))
       return;
     auto bug = std::make_unique<Investigation>(found, early.type, context_);
@@ -178,7 +177,7 @@ class TestRun {
     if (!may_explain) return;
     bug->shrink();
     bug->explain();
-    if (!interrupt_.flag()) progress_.announce("BUG cause: " + bug->finding().diagnosis.cause);
+    if (!is_interrupted_) progress_.announce("BUG cause: " + bug->finding().diagnosis.cause);
     early_ = std::move(bug);
   }
 
@@ -243,7 +242,7 @@ class TestRun {
       // Only these margins can change the order. The others must not use up the time for a cause.
       const std::string& id = all[i]->finding().id;
       const auto has_id = [&](const auto& one) { return one->finding().id == id; };
-      if (job_.margins.contains(id) || std::ranges::count_if(all, has_id) > 1)
+      if (job_.accepted.margins.contains(id) || std::ranges::count_if(all, has_id) > 1)
         all[i]->measure_margin();
       findings[i] = all[i]->finding();
     });
@@ -257,10 +256,10 @@ class TestRun {
   }
 
   const bool is_quiet_;
+  const std::atomic<bool>& is_interrupted_;
   const Clock::time_point begin_ = Clock::now();
   std::atomic<bool> has_findings_ = false;
   std::atomic<bool> lacks_control_ = false;
-  InterruptScope interrupt_;
   TestProgress progress_;
   workers::SlowRunListener slow_runs_{
       [this](const std::string& note) { progress_.announce("note: " + note); }};
@@ -269,7 +268,7 @@ class TestRun {
   InvestigationContext context_{job_,
                                 *plan_,
                                 progress_,
-                                interrupt_.flag(),
+                                is_interrupted_,
                                 [this] { return has_used(shrink_percent); },
                                 [this] { return has_used(explain_percent); }};
   std::atomic<bool> has_announced_ = false;
@@ -283,17 +282,14 @@ class TestRun {
 
 }  // namespace
 
-ExitCode exit_code_of(TestStatus status) {
-  if (status == TestStatus::pass) return ExitCode::met;
-  return status == TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
-}
-
-FinishedTest run_test(const TestJob& job, Terminal& terminal) {
-  FinishedTest finished = TestRun(job, terminal).run();
-  std::error_code absent;
-  const std::string& target = job.request.scenario.lock;
-  if (std::filesystem::is_regular_file(target, absent)) finished.report.file = target;
-  if (!job.project.empty()) finished.report.file = job.project;
+FinishedTest run_test(const TestJob& job, JobObserver& observer) {
+  FinishedTest finished = TestRun(job, observer).run();
+  if (const std::optional<TestJob> wider = job_for_retired_finding(job, finished.report)) {
+    std::vector<SavedFindingResult> saved = std::move(finished.report.saved);
+    finished = TestRun(*wider, observer).run();
+    finished.report.saved = std::move(saved);
+  }
+  finished.report.file = job.file;
   for (Finding& finding : finished.report.findings) {
     if (finding.kind != FindingKind::note) finding.reproduce = job.command + " -o out/test";
   }

@@ -3,8 +3,7 @@
 
 #include <vector>
 
-#include "cli/support/terminal.hpp"
-#include "core/outcome.hpp"
+#include "engine/job_observer.hpp"
 #include "engine/test/test_job.hpp"
 #include "findings/test_report.hpp"
 #include "harness/assess/status/findings.hpp"
@@ -13,12 +12,10 @@ namespace lockstep {
 
 struct FinishedTest {
   TestReport report;
-  ExitCode code{};
-  assess::Findings search{};  // before shrinking
+  assess::Findings search{};     // before shrinking
+  bool was_interrupted = false;  // also if the search had ended by then
 };
 
-ExitCode exit_code_of(TestStatus status);
-
-FinishedTest run_test(const TestJob& job, Terminal& terminal);
+FinishedTest run_test(const TestJob& job, JobObserver& observer);
 
 }  // namespace lockstep

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "backends/backend.hpp"
+#include "checker/damage.hpp"
 #include "core/sorting.hpp"
 #include "findings/fault_table.hpp"
 #include "harness/draw.hpp"
@@ -373,6 +374,16 @@ ExhaustResult exhaust(const ExhaustOptions& options) {
     if (result.violation || result.interrupted) break;
   }
   return result;
+}
+
+std::vector<std::string> default_properties(const ExhaustOptions& options) {
+  std::vector<std::string> names = exhaustive_properties(options.base);
+  for (const Verdict& verdict : run_by_origin(options.base, options.bounds).verdicts) {
+    if (verdict.tested && is_damage(verdict.property, options.base.resource) &&
+        std::ranges::count(names, verdict.property) == 0)
+      names.push_back(verdict.property);
+  }
+  return names;
 }
 
 }  // namespace lockstep

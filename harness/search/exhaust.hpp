@@ -72,4 +72,7 @@ void make_small(Scenario& scenario, const std::vector<std::string>& keep);
 /// refuses what is late.
 std::vector<std::string> exhaustive_properties(const Scenario& scenario);
 
+/// Those, and the properties of the data that a run without faults shows the workload to have.
+std::vector<std::string> default_properties(const ExhaustOptions& options);
+
 }  // namespace lockstep

@@ -14,7 +14,7 @@ Duration milliseconds_in(const nlohmann::json& value) {
 
 FindingKind kind_in(const nlohmann::json& json) {
   for (const FindingKind kind : {FindingKind::bug, FindingKind::risk}) {
-    if (json.at("kind") == name_of(kind)) return kind;
+    if (json.at("kind").get<std::string>() == name_of(kind)) return kind;
   }
   return FindingKind::note;
 }
@@ -48,7 +48,7 @@ Finding finding_in(const nlohmann::json& json) {
   }
   Diagnosis& diagnosis = finding.diagnosis;
   for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
-    if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;
+    if (json.at("severity").get<std::string>() == name_of(severity)) diagnosis.severity = severity;
   }
   diagnosis.property = json.at("property");
   diagnosis.result = json.at("result");

@@ -78,7 +78,7 @@ EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs formats p
 
 MODEL_LABELS = """core env sim nemesis workloads backends checker formats findings reports harness
 assess directed campaign fuzz redis_conformance help sdk"""
-PROGRAM_LABELS = "programs events workers deployment cli libraries"
+PROGRAM_LABELS = "programs events workers deployment engine cli libraries"
 CLUSTER_TESTS = "Clusters|Coordination|Kubernetes"
 ACCURACY_TESTS = "Accuracy"
 # These compile or package other projects, and a sanitizer does not see our code in them.

@@ -1,8 +1,8 @@
 // What `lockstep test` takes besides one lock: faults, scenarios, several targets, and a
 // lockstep.toml with options and accepted risks.
-#include "cli/input/fault_names.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/libraries/columns.hpp"
+#include "engine/fault_names.hpp"
+#include "engine/named_scenarios.hpp"
 #include "findings/fault_table.hpp"
 #include "harness/matrix/columns.hpp"
 #include "tests/cli/driver.hpp"

@@ -2,7 +2,7 @@
 // them.
 #include <cstdlib>
 
-#include "cli/input/finding_files.hpp"
+#include "engine/saved/finding_files.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"

@@ -6,8 +6,8 @@
 #include <sstream>
 
 #include "cli/browse/lesson_pages.hpp"
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/manifest.hpp"
+#include "engine/named_scenarios.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 

@@ -1,5 +1,5 @@
 // The output of run, sweep and demo: the result comes first, and agrees with the exit code.
-#include "cli/input/saved_scenarios.hpp"
+#include "engine/named_scenarios.hpp"
 #include "formats/wording/plain.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"

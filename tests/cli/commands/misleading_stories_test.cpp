@@ -2,7 +2,7 @@
 // are compared with the run's record, and its wording with a golden file.
 #include <algorithm>
 
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "cli/output/run_files.hpp"
 #include "harness/run.hpp"
 #include "tests/cli/driver.hpp"
@@ -182,8 +182,7 @@ TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
 TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
   run_as({"row-look-then-take", "--faults", "usual", "--swarm", "--seed", "2"});
   const ServiceEvent end = first(GrantChange::expired);
-  EXPECT_THAT(explanation_of("belief-exclusion"),
-              HasSubstr(client_name(outcome.record, end.by)));
+  EXPECT_THAT(explanation_of("belief-exclusion"), HasSubstr(client_name(outcome.record, end.by)));
   expect_cli_golden("stories/overwritten_lease", explanation_of("belief-exclusion"));
 }
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <regex>
 
-#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/run_files.hpp"
+#include "engine/named_scenarios.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "harness/run.hpp"
@@ -69,8 +69,7 @@ TEST_P(SavedStories, NameOnlyFaultsThatTheFailureNeeds) {
   for (const std::size_t fault : diagnosis.faults) {
     Scenario without = bug().scenario;
     without.faults.erase(without.faults.begin() + static_cast<std::ptrdiff_t>(fault));
-    EXPECT_THAT(violated_by(run(without)),
-                ::testing::Not(::testing::Contains(diagnosis.property)))
+    EXPECT_THAT(violated_by(run(without)), ::testing::Not(::testing::Contains(diagnosis.property)))
         << "without fault " << fault << ": " << diagnosis.cause;
   }
 }
@@ -91,8 +90,7 @@ TEST_P(SavedStories, CallAFixVerifiedOnlyIfItWorks) {
   Scenario scenario = fixed->scenario;
   scenario.seed = bug().scenario.seed;
   const std::vector<std::string> violated = violated_by(run(scenario));
-  const bool saves_data =
-      diagnosis.severity == Severity::harm && worst_harm(violated).empty();
+  const bool saves_data = diagnosis.severity == Severity::harm && worst_harm(violated).empty();
   EXPECT_TRUE(saves_data || std::ranges::count(violated, diagnosis.property) == 0);
 }
 

@@ -1,7 +1,7 @@
 // The pages and the terminal output of saved scenarios do not mislead.
 #include <regex>
 
-#include "cli/input/saved_scenarios.hpp"
+#include "engine/named_scenarios.hpp"
 #include "reports/html/html.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"

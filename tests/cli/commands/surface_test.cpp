@@ -3,7 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "engine/test/acceptance.hpp"
+#include "cli/assess/accept_option.hpp"
+#include "cli/grammar/command.hpp"
 #include "findings/conditions.hpp"
 #include "tests/cli/driver.hpp"
 
@@ -47,10 +48,9 @@ TEST_F(Surface, AReplayOfAScenarioHasTheStatusOfItsTest) {
 
 TEST_F(Surface, TheEntryOfARaceIsAcceptedWithItsCommas) {
   const std::string entry = "not-serializable:responses, users in POST /redeem with itself";
-  TestJob job{.request = {}, .options = {}};
-  job.request.accepted = grammar::split_at_commas(entry + ",pause");
-  ASSERT_TRUE(accept_typed_risks(job).has_value());
-  EXPECT_THAT(job.request.accepted, testing::ElementsAre(entry, "pause"));
+  Acceptance accepted;
+  ASSERT_TRUE(accept_typed_risks(accepted, grammar::split_at_commas(entry + ",pause")).has_value());
+  EXPECT_THAT(accepted.typed, testing::ElementsAre(entry, "pause"));
 }
 
 TEST_F(Surface, AReplayOfAFindingHasItsSavedStatus) {

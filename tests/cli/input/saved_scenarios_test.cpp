@@ -1,5 +1,5 @@
 // The scenarios that the program carries with it show what they say, and their siblings do not.
-#include "cli/input/saved_scenarios.hpp"
+#include "engine/named_scenarios.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // The source lines at both ends of a window, in each runtime.
 #include <fmt/core.h>
 
-#include "cli/input/scenario_source.hpp"
+#include "cli/input/scenario_file.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/run.hpp"

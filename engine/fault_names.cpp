@@ -1,15 +1,19 @@
-#include "cli/input/fault_names.hpp"
+#include "engine/fault_names.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/split.hpp>
 
-#include "cli/grammar/command.hpp"
 #include "harness/injection/named_faults.hpp"
 #include "harness/matrix/columns.hpp"
 
 namespace lockstep {
 namespace {
 
-using grammar::split_at_commas;
+std::vector<std::string> split_at_commas(std::string_view list) {
+  std::vector<std::string> names;
+  if (!list.empty()) boost::split(names, list, [](char letter) { return letter == ','; });
+  return names;
+}
 
 bool is_in(std::string_view list, std::string_view name) {
   return std::ranges::count(split_at_commas(list), name) > 0;

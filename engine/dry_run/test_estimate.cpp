@@ -1,4 +1,4 @@
-#include "engine/test/test_estimate.hpp"
+#include "engine/dry_run/test_estimate.hpp"
 
 #include <fmt/core.h>
 
@@ -19,9 +19,8 @@ namespace {
 /// Failures and findings lead to further runs, so the time may be several times as long.
 std::string time_range(Duration each, std::uint64_t count, std::uint64_t parts, const TestJob& job,
                        Duration start = {}) {
-  const std::uint64_t cores = job.request.workers > 0
-                                  ? job.request.workers
-                                  : std::max(std::thread::hardware_concurrency(), 1U);
+  const std::uint64_t cores =
+      job.workers > 0 ? job.workers : std::max(std::thread::hardware_concurrency(), 1U);
   const Duration least = each * static_cast<std::int64_t>(count) /
                          static_cast<std::int64_t>(std::clamp<std::uint64_t>(parts, 1, cores));
   return fmt::format("{} to {}", format_wait(start + least), format_wait(2 * start + 4 * least));

@@ -1,4 +1,4 @@
-#include "cli/input/finding_files.hpp"
+#include "engine/saved/finding_files.hpp"
 
 #include <fmt/core.h>
 
@@ -6,11 +6,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "cli/input/deployment_source.hpp"
 #include "findings/fault_table.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "programs/deployment/deployment_lock.hpp"
+#include "formats/text/decoding.hpp"
 
 namespace lockstep {
 namespace {
@@ -18,14 +17,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view finding_prefix = "finding.";
-
-/// Returns an empty path for a finding that -o wrote, and for anything else.
-fs::path notes_file_of(const fs::path& finding) {
-  const bool is_scenario = finding.filename() == "scenario.toml";
-  const fs::path file = (is_scenario ? finding.parent_path() : finding) / finding_file_name;
-  std::error_code absent;
-  return !finding.empty() && fs::is_regular_file(file, absent) ? file : fs::path();
-}
 
 assess::Condition condition_in(const nlohmann::json& json) {
   const std::string id = json.at("risk");
@@ -41,6 +32,13 @@ assess::Condition condition_in(const nlohmann::json& json) {
 }
 
 }  // namespace
+
+fs::path notes_file_of(const fs::path& finding) {
+  const bool is_scenario = finding.filename() == "scenario.toml";
+  const fs::path file = (is_scenario ? finding.parent_path() : finding) / finding_file_name;
+  std::error_code absent;
+  return !finding.empty() && fs::is_regular_file(file, absent) ? file : fs::path();
+}
 
 FindingNotes finding_notes_in(const std::string& text) {
   const nlohmann::json json = nlohmann::json::parse(text);
@@ -78,23 +76,20 @@ std::string finding_json(const FindingNotes& notes) {
   return json.text() + "\n";
 }
 
-Checked<FindingNotes> read_finding_notes(const std::string& finding) {
+FileResult<FindingNotes> read_finding_notes(const std::string& finding) {
   const fs::path file = notes_file_of(finding);
   if (file.empty()) {
     std::string id = fs::path(finding).stem().string().substr(finding_prefix.size());
     id.erase(id.find_last_not_of("-0123456789") + 1);  // Several races have one identifier.
     return FindingNotes{id, find_fault_type(id) == nullptr};
   }
-  const FileResult<std::string> text = read_deployment_text(file);
-  if (!text) return bad_file(file, {}, text.error());
+  const FileResult<std::string> bytes = read_file(file);
+  if (!bytes) return misread(bytes.error());
   try {
-    return finding_notes_in(*text);
+    return finding_notes_in(decode_text(*bytes).value_or(*bytes));
   } catch (const std::exception& error) {
-    return complain({ExitCode::bad_file,
-                     fmt::format("this finding is unreadable: {}", error.what()),
-                     file,
-                     {},
-                     "restore the file, or delete its directory"});
+    return misread(whole_file, fmt::format("this finding is unreadable: {}", error.what()),
+                   "restore the file, or delete its directory");
   }
 }
 
@@ -150,21 +145,6 @@ std::string project_of_finding(const std::string& path) {
   const std::string file = (notes_file.parent_path() / notes.project).lexically_normal();
   std::error_code absent;
   return !notes.project.empty() && fs::is_regular_file(file, absent) ? file : "";
-}
-
-std::vector<std::string> expand_targets(const std::vector<std::string>& targets) {
-  if (targets.empty()) return {deployment::default_deployment_file};
-  std::vector<std::string> all;
-  for (const std::string& target : targets) {
-    std::vector<std::string> findings;
-    const bool has_only_findings =
-        (fs::path(target) / "").parent_path().filename() == default_findings_directory;
-    if (!names_deployment(target))
-      findings = has_only_findings ? findings_and_remains_in(target) : findings_in(target);
-    if (findings.empty()) findings = {target};
-    all.insert(all.end(), findings.begin(), findings.end());
-  }
-  return all;
 }
 
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-#include "cli/input/saved_scenarios.hpp"
+#include "engine/named_scenarios.hpp"
 
 #include <fmt/core.h>
 
@@ -7,8 +7,9 @@
 #include <mutex>
 #include <stdexcept>
 
-#include "cli/input/scenario_source.hpp"
-#include "cli_embedded.hpp"
+#include "engine/resolved_scenario.hpp"
+#include "harness/run.hpp"
+#include "scenario_files.hpp"
 
 namespace lockstep {
 namespace {
@@ -23,10 +24,13 @@ NamedScenario named(std::string name, const scenarios::File& file, const SavedSc
   scenario.name = std::move(name);
   scenario.fixed = fixed;
   scenario.about = saved.about;
-  Checked<Scenario> checked =
-      checked_scenario(std::string(file.name), file.text, fixed ? saved.fixed : saved.broken);
-  if (!checked) throw_invalid_file(file.name, checked.error().where + ": " + checked.error().what);
-  scenario.scenario = std::move(*checked);
+  FileResult<Scenario> resolved = resolved_scenario(fixed ? saved.fixed : saved.broken);
+  if (!resolved)
+    throw_invalid_file(file.name, to_text(resolved.error().at) + ": " + resolved.error().text);
+  for (const Problem& problem : problems_of(*resolved))
+    throw_invalid_file(file.name, problem.where + ": " + problem.what);
+  scenario.scenario = std::move(*resolved);
+  fill_defaults(scenario.scenario);
   return scenario;
 }
 

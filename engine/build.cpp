@@ -1,4 +1,4 @@
-#include "cli/build.hpp"
+#include "engine/build.hpp"
 
 #include <fmt/core.h>
 

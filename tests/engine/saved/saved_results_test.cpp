@@ -2,10 +2,12 @@
 // project has changed, and what the ledger says.
 #include "engine/saved/saved_results.hpp"
 
+#include <gmock/gmock.h>
+
 #include "engine/saved/program_command.hpp"
 #include "engine/saved/project_files.hpp"
 #include "findings/ledger_gaps.hpp"
-#include "tests/cli/driver.hpp"
+#include "tests/support/scratch_folder.hpp"
 
 namespace lockstep {
 namespace {
@@ -25,7 +27,7 @@ class SavedLedger : public testing::Test {
     return report.ledger.entries().at({LedgerKey::Kind::saved_finding, "findings/pause"}).status();
   }
 
-  TestJob job{.request = {}, .options = {}};
+  TestJob job{};
   TestReport report{};
 };
 
@@ -47,9 +49,9 @@ TEST_F(SavedLedger, IsNotTestedWithoutAResult) {
 
 TEST_F(SavedLedger, IsExcusedOnlyByTheAcceptanceOfItsOwnRisk) {
   job.saved[0].is_unchanged = true;
-  job.request.accepted = {"clock-drift"};
+  job.accepted.typed = {"clock-drift"};
   EXPECT_EQ(status_after(SavedAs::passes), LedgerStatus::not_tested);
-  job.request.accepted = {"pause"};
+  job.accepted.typed = {"pause"};
   EXPECT_EQ(status_after(SavedAs::passes), LedgerStatus::excused);
   job.saved[0].notes.is_bug = true;
   EXPECT_EQ(status_after(SavedAs::passes), LedgerStatus::not_tested);

@@ -2,17 +2,16 @@
 // Recognizes saved findings. One is a file finding.ID.toml that -o wrote, or a directory with
 // scenario.toml and finding.json.
 
+#include <filesystem>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
+#include "engine/saved/file_names.hpp"
 #include "findings/conditions.hpp"
+#include "formats/text/file_error.hpp"
 
 namespace lockstep {
-
-constexpr const char* default_findings_directory = "lockstep-findings";
-constexpr const char* finding_file_name = "finding.json";
 
 /// The content of finding.json.
 struct FindingNotes {
@@ -32,8 +31,10 @@ struct FindingNotes {
 std::string finding_json(const FindingNotes& notes);
 /// Throws std::exception if the text is invalid.
 FindingNotes finding_notes_in(const std::string& text);
+/// Returns an empty path for a finding that -o wrote, and for anything else.
+std::filesystem::path notes_file_of(const std::filesystem::path& finding);
 /// For a file that -o wrote, only the identifier is known.
-Checked<FindingNotes> read_finding_notes(const std::string& finding);
+FileResult<FindingNotes> read_finding_notes(const std::string& finding);
 
 bool is_finding(const std::string& path);
 /// The findings in a directory, by name.
@@ -44,8 +45,5 @@ std::vector<std::string> findings_and_remains_in(const std::string& directory);
 std::string main_finding_in(const std::string& directory);
 /// The lockstep.toml that a finding was saved for; empty if there is none.
 std::string project_of_finding(const std::string& path);
-
-/// Replaces each directory of findings by its findings. No target means lockstep.toml.
-std::vector<std::string> expand_targets(const std::vector<std::string>& targets);
 
 }  // namespace lockstep

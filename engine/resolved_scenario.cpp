@@ -1,0 +1,65 @@
+#include "engine/resolved_scenario.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "backends/backend.hpp"
+#include "nemesis/fault_kind.hpp"
+#include "workloads/workload.hpp"
+
+namespace lockstep {
+namespace {
+
+bool declares(const auto* owner, std::string_view name) {
+  return owner != nullptr && std::ranges::count(owner->parameters, name, &Parameter::name) > 0;
+}
+
+}  // namespace
+
+bool has_parameter(const Scenario& scenario, const std::string& name) {
+  return declares(find_backend(scenario.lock), name) ||
+         declares(find_workload(scenario.workload), name);
+}
+
+std::string resolve_setting_alias(const std::string& name, const Scenario& scenario) {
+  const Backend* lock = find_backend(scenario.lock);
+  if (has_parameter(scenario, name) || lock == nullptr || (name != "ttl" && name != "lease"))
+    return name;
+  if (declares(lock, "lease")) return "lease";
+  return declares(lock, lock->lease) ? std::string(lock->lease) : name;
+}
+
+FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
+  Scenario scenario = file.scenario;
+  const Backend* backend = find_backend(scenario.lock);
+  const Workload* workload = find_workload(scenario.workload);
+  for (Fault& fault : scenario.faults) {
+    if (fault.kind == "pause" && find_fault_kind(fault.kind) == nullptr) fault.kind = "gc-pause";
+  }
+  std::vector<RawSetting> lock_settings = file.lock_settings;
+  for (RawSetting& setting : lock_settings) {
+    const std::string name = resolve_setting_alias(setting.name, scenario);
+    if (name != setting.name && std::ranges::count(lock_settings, name, &RawSetting::name) > 0) {
+      return misread(setting.name_at,
+                     fmt::format("{} and {} are the same setting", setting.name, name),
+                     "remove one of them");
+    }
+    setting.name = name;
+  }
+  if (backend != nullptr) {
+    auto settings =
+        resolve_settings(lock_settings, backend->parameters, "the lock " + scenario.lock);
+    if (!settings) return misread(settings.error());
+    scenario.lock_settings = std::move(*settings);
+  }
+  if (workload != nullptr) {
+    auto settings = resolve_settings(file.workload_settings, workload->parameters,
+                                     "the workload " + scenario.workload);
+    if (!settings) return misread(settings.error());
+    scenario.workload_settings = std::move(*settings);
+  }
+  return scenario;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,24 @@
+#pragma once
+// Shrinks a violation, and measures how large its faults must be.
+
+#include <optional>
+#include <vector>
+
+#include "harness/analysis/thresholds.hpp"
+#include "harness/shrink.hpp"
+
+namespace lockstep {
+
+struct ShrunkRun {
+  Scenario found;
+  Shrunk small;
+  std::vector<Threshold> thresholds;
+};
+
+/// Nothing when the Scenario violates nothing, or not that property.
+std::optional<ShrunkRun> shrink_run(const Scenario& found, const ShrinkOptions& options);
+
+/// For so much real time from now on.
+ShrinkOptions shrinking_within(Duration left);
+
+}  // namespace lockstep

@@ -1,0 +1,105 @@
+#include "engine/single_run.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "checker/violation.hpp"
+#include "formats/wording/plugin_flags.hpp"
+#include "harness/analysis/source_lines.hpp"
+#include "harness/run.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::uint64_t most_events_again = 300'000;  // of a run that is repeated with a change
+/// Even a short run of a real cluster has many events.
+constexpr std::uint64_t most_cluster_events_again = 5'000'000;
+/// A longer run is not repeated for its trace.
+constexpr std::uint64_t max_traced_events = 1'000'000;
+
+void add_trace(Outcome& outcome, const Bounds& bounds) {
+  if (!outcome.trace.entries.empty() || outcome.stats.events > max_traced_events) return;
+  Outcome traced = timed_run(outcome.scenario, true, bounds).outcome;
+  if (traced.digest == outcome.digest) outcome = std::move(traced);
+}
+
+}  // namespace
+
+TimedOutcome timed_run(const Scenario& scenario, bool trace, const Bounds& bounds) {
+  const auto begin = std::chrono::steady_clock::now();
+  TimedOutcome timed{watched_run(scenario, RunOptions{.trace = trace}, bounds), {}};
+  timed.wall = std::chrono::steady_clock::now() - begin;
+  return timed;
+}
+
+void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed,
+                         const CommandWithLock& again) {
+  const bool is_repeatable = outcome.failure.empty() && outcome.diverged.empty();
+  const bool is_cluster = !outcome.record.cluster.groups.empty();
+  const std::uint64_t most_events = is_cluster ? most_cluster_events_again : most_events_again;
+  if (!is_repeatable || outcome.stats.events > most_events) return;
+  std::optional<KnownFix> known;
+  if (fixed != nullptr) {
+    if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;
+    known = {fixed->scenario, fixed->about.fix, "lockstep test " + fixed->name + " --faults saved"};
+    std::ranges::replace(known->text, '\n', ' ');
+    known->text.erase(known->text.find_last_not_of(' ') + 1);  // house: trims trailing blanks
+    if (known->scenario.seed != outcome.scenario.seed) {
+      known->command += " --seed " + std::to_string(outcome.scenario.seed);
+    }
+    known->scenario.seed = outcome.scenario.seed;
+  }
+  find_needed_faults(outcome);
+  try_fixes(outcome, known, again);
+  for (Counterfactual& tried : outcome.counterfactuals) {
+    if (!tried.fix.empty()) tried.change = with_plug_ins(tried.change);
+  }
+  find_source_lines(outcome);
+}
+
+void prepare_diagnosis(Outcome& outcome, const NamedScenario* saved, const Bounds& bounds) {
+  if (first_violation_of(outcome) == nullptr) return;
+  if (saved == nullptr) saved = known_bug_of(outcome.scenario);
+  const bool repeatable = outcome.failure.empty() && outcome.diverged.empty();
+  if (repeatable) add_trace(outcome, bounds);
+  if (saved != nullptr) outcome.kept_for = saved->about.violates;
+  if (!repeatable) return;
+  add_counterfactuals(outcome,
+                      saved == nullptr ? nullptr : find_named_scenario(saved->name + "-fixed"));
+}
+
+TimedOutcome explained_run(const Scenario& scenario, const NamedScenario* saved,
+                           const Bounds& bounds) {
+  TimedOutcome timed = timed_run(scenario, true, bounds);
+  prepare_diagnosis(timed.outcome, saved, bounds);
+  return timed;
+}
+
+std::shared_ptr<const Outcome> run_with_fix(const Outcome& outcome, const NamedScenario& saved) {
+  const NamedScenario* fixed = find_named_scenario(saved.name + "-fixed");
+  if (fixed == nullptr || outcome.stats.events > most_events_again) return nullptr;
+  Scenario scenario = fixed->scenario;
+  scenario.seed = outcome.scenario.seed;
+  const RunOptions options{.trace = outcome.record.quorum > 1};  // for the servers' lanes
+  return std::make_shared<const Outcome>(watched_run(scenario, options));
+}
+
+std::string run_until_frozen(const Scenario& scenario, Inspection& inspection) {
+  const Outcome outcome = run(scenario, {.trace = true,
+                                         .judge = false,
+                                         .fresh_start = true,
+                                         .check_cpu_time = false,
+                                         .inspection = &inspection});
+  return outcome.failure + outcome.gave_up;
+}
+
+bool is_deterministic_lock(std::string_view lock) {
+  Scenario scenario;
+  scenario.lock = lock;
+  scenario.duration = 2s;
+  fill_defaults(scenario);
+  return run(scenario).digest == run(scenario, RunOptions{.trace = true}).digest;
+}
+
+}  // namespace lockstep
