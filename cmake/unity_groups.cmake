@@ -192,7 +192,8 @@ lockstep_compile_alone(checker properties/document properties/effect_exclusion
   properties/loss_detection properties/money properties/no_lost_update properties/no_overselling
   properties/permits properties/release_rights properties/service_exclusion properties/token_order
   properties/wait_cycle)
-lockstep_compile_alone(nemesis clock_jump crash delay gc_pause loss partition power_loss reorder)
+lockstep_compile_alone(nemesis clock_jump crash message_delay packet_loss partition pause
+  power_loss reorder)
 lockstep_compile_alone(workloads document election inventory job session_store throttled transfer)
 
 # CLI11 and Beast take long to compile and define many global names.

@@ -30,8 +30,7 @@ enum class FaultKindId : std::uint8_t {
   sql_error,
   http_error,
   disk_error,
-  membership,
-  gc_pause = pause  // TEMPORARY
+  membership
 };
 
 /// In the order of FaultKindId.

@@ -18,7 +18,6 @@ const std::vector<FaultKind>& all_fault_kinds() {
 }
 
 const FaultKind* find_fault_kind(std::string_view name) {
-  if (name == "gc-pause") name = "pause";  // TEMPORARY
   for (const FaultKind& kind : all_fault_kinds()) {
     if (kind.name == name) return &kind;
   }

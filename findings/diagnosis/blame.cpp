@@ -143,7 +143,6 @@ const FaultSpan* Blame::suspect(const FaultSpan* fault) const {
 }
 
 const FaultSpan* Blame::suspect_between(WorldTime from, WorldTime to, std::string_view kind) const {
-  if (kind == "gc-pause") kind = "pause";  // TEMPORARY
   const std::vector<FaultSpan>& all = outcome_.record.faults;
   const auto found = std::ranges::find_if(all, [&](const FaultSpan& fault) {
     return (kind.empty() || fault.kind == kind) && fault.from >= from && fault.from <= to &&

@@ -42,7 +42,7 @@ class LoadShrinker {
     const bool are_at_points =
         !faults_.empty() &&
         std::ranges::all_of(faults_, [](const Fault& one) { return is_point(one.when.step); });
-    const bool is_pause = are_at_points && faults_.front().kind == FaultKindId::gc_pause;
+    const bool is_pause = are_at_points && faults_.front().kind == FaultKindId::pause;
     const bool is_short_pause =
         is_pause && faults_.size() == 1 && faults_.front().lasts <= options_.longest_stop;
     std::optional<Scenario> found;
@@ -208,7 +208,7 @@ class LoadShrinker {
     for (SuspectedRace& one : all) one.order.rival_lead = rival_lead;
     const auto is_elsewhere = [&](const SuspectedRace& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||
-             (!has_faults && faults_.back().kind != FaultKindId::gc_pause) ||
+             (!has_faults && faults_.back().kind != FaultKindId::pause) ||
              one.order.stop.name != statement_at(faults_.back().when.step);
     };
     sort_stably_by(all, [&](const SuspectedRace& one) {

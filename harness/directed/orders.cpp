@@ -90,7 +90,7 @@ Scenario fault_free(Scenario scenario) {
   scenario.faults.clear();
   if (is_directed(scenario)) return scenario;
   Fault& unreached = scenario.faults.emplace_back();
-  unreached.kind = "gc-pause";
+  unreached.kind = "pause";
   unreached.targets = {"self"};
   unreached.when.step = point_prefix;
   return scenario;

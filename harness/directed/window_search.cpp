@@ -130,7 +130,7 @@ std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck&
   if (!is_one_moment && (!hits_call || !hit_one_node || scenario.faults.size() > 2))
     return std::nullopt;
   // A pause begins when the program has prepared its call, and may have started its timeout.
-  const bool delays_call = scenario.faults.back().kind == FaultKindId::gc_pause;
+  const bool delays_call = scenario.faults.back().kind == FaultKindId::pause;
   Experiment experiment{
       hits_call || delays_call ? Experiment::Kind::failed_call : Experiment::Kind::fault,
       runs.run_one(fault_free(scenario))};

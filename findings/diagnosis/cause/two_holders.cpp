@@ -87,7 +87,7 @@ bool may_have_ended(const FailedRun& run, const Event& own, const std::string& k
 Mechanism mechanism_of_removal(const FailedRun& run, const Belief& hold, WorldTime at) {
   const bool follows_jump = run.blame.suspect_between(hold.from, at, "clock-jump") != nullptr;
   const Duration lease = lease_of(run.outcome, hold);
-  const FaultSpan* const pause = run.blame.suspect_between(hold.from, at, "gc-pause");
+  const FaultSpan* const pause = run.blame.suspect_between(hold.from, at, "pause");
   const bool has_expired_in_pause =
       pause != nullptr && pause->targets.front() == client_name(run.record(), hold.process) &&
       lease > 0s && pause->to - hold.from >= lease;
