@@ -151,7 +151,6 @@ target_compile_definitions(lockstep_engine PRIVATE LOCKSTEP_VERSION="${PROJECT_V
 lockstep_library(cli DEPENDS lockstep::engine lockstep::reports)
 lockstep_uses_headers(lockstep_cli CLI11::CLI11 nlohmann_json::nlohmann_json)
 lockstep_embed(lockstep_cli completion_files lockstep::completion_files cli/help/*sh)
-lockstep_embed(lockstep_cli schema_files lockstep::schema_files docs/*.schema.json)
 lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)
 lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
 lockstep_embed(lockstep_cli example_files lockstep::example examples/ticket_shop/*.py

@@ -19,3 +19,11 @@ endif()
 add_executable(lockstep_checker_bench checker.cpp recorded.cpp)
 target_link_libraries(lockstep_checker_bench PRIVATE lockstep::checker lockstep::formats
   lockstep_compiler)
+
+if(NOT TARGET lockstep_scoreboard)  # The tests define it too.
+  lockstep_library(bench/scoreboard DEPENDS lockstep::harness)
+endif()
+add_executable(scoreboard scoreboard/main.cpp)
+target_link_libraries(scoreboard PRIVATE lockstep::scoreboard lockstep::engine lockstep_compiler)
+lockstep_uses_headers(scoreboard CLI11::CLI11)
+lockstep_fast_allocator(scoreboard)

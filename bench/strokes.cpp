@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "harness/matrix/scoreboard.hpp"
+#include "bench/scoreboard/measurement.hpp"
 #include "harness/run.hpp"
 #include "harness/search/strategies/stroke.hpp"
 

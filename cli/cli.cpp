@@ -37,7 +37,6 @@ struct Dispatch {
   Checked<ExitCode> operator()(const LibrariesRequest& r) const {
     return try_libraries(r, context);
   }
-  Checked<ExitCode> operator()(const ScoreboardRequest& r) const { return keep_score(r, context); }
   Checked<ExitCode> operator()(const ExhaustRequest& r) const { return place_faults(r, context); }
   Checked<ExitCode> operator()(const ShrinkRequest& r) const { return shrink_one(r, context); }
   Checked<ExitCode> operator()(const OpenRequest& r) const { return open_folder(r, context); }

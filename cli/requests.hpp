@@ -13,7 +13,7 @@ namespace lockstep {
 
 /// How run and sweep say what to run.
 struct ScenarioRequest {
-  std::string lock;       // its name, a scenario file, or the command of a program
+  std::string lock;  // its name, a scenario file, or the command of a program
   std::optional<std::string> workload;
   std::optional<std::string> resource;
   std::vector<std::string> services;  // of a program
@@ -163,18 +163,6 @@ struct ExhaustRequest {
   std::string expect = "safe";
   OutputFolder output;
 };
-struct ScoreboardRequest {
-  std::vector<std::string> locks;       // or saved scenarios; empty: all
-  std::vector<std::string> strategies;  // empty: all
-  std::uint64_t repetitions = 20;
-  std::uint64_t runs = 20'000;  // after which a search gives up,
-  std::uint64_t cpu = 10;       // or after so many seconds of processor time
-  std::string of = "all";       // "locks" or "scenarios" alone
-  std::uint64_t workers = 0;
-  bool cells = false;      // one bug per cell of the matrix, not per lock
-  bool all_kinds = false;  // searches are not told which kinds of faults break the bug
-  OutputFolder output;
-};
 struct ReplayRequest {
   std::string run;
   std::string until{};  // "1.5s", "step:4" or "end"; empty: compare the whole run
@@ -218,8 +206,7 @@ struct NewRequest {
   OutputFolder output;  // empty: as its name
 };
 struct ManualRequest {
-  std::string form = "man";  // man, bash, zsh, fish or markdown
-  OutputFolder output{};     // for markdown
+  std::string form = "man";  // man, bash, zsh or fish
 };
 struct HelpRequest {
   std::string topic;  // or a command; empty: the overview
@@ -242,11 +229,10 @@ struct VersionRequest {};
 
 struct Request {
   std::variant<DemoRequest, ListRequest, RunRequest, SweepRequest, MergeRequest, CampaignRequest,
-               MatrixRequest, ExhaustRequest, ScoreboardRequest, ShrinkRequest, OpenRequest,
-               PlaygroundRequest, OddsRequest, EnvelopeRequest, ReplayRequest, CheckRequest,
-               NewRequest, ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest,
-               VersionRequest, TestRequest, HelpRequest, CompleteRequest, InitRequest,
-               CheckAwaitsRequest>
+               MatrixRequest, ExhaustRequest, ShrinkRequest, OpenRequest, PlaygroundRequest,
+               OddsRequest, EnvelopeRequest, ReplayRequest, CheckRequest, NewRequest, ManualRequest,
+               LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest, TestRequest,
+               HelpRequest, CompleteRequest, InitRequest, CheckAwaitsRequest>
       verb{};
   std::vector<std::string> plugins{};
   bool json = false;

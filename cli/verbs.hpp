@@ -39,7 +39,6 @@ Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context);
 Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext context);
 Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext context);
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context);
-Checked<ExitCode> keep_score(const ScoreboardRequest& request, VerbContext context);
 Checked<ExitCode> place_faults(const ExhaustRequest& request, VerbContext context);
 Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context);
 Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context);

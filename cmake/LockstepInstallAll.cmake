@@ -24,8 +24,9 @@ install(FILES ${LOCKSTEP_VERSION_HEADER} DESTINATION include/lockstep)
 
 # The manual and the completions are what the command itself says. Whoever builds the command has
 # them, and the library of tests, so that `cmake --install` works after it.
-foreach(form man bash zsh fish)
-  list(APPEND manual COMMAND lockstep manual ${form} > ${PROJECT_BINARY_DIR}/manual/${form})
+set(manual COMMAND lockstep man > ${PROJECT_BINARY_DIR}/manual/man)
+foreach(form bash zsh fish)
+  list(APPEND manual COMMAND lockstep completion ${form} > ${PROJECT_BINARY_DIR}/manual/${form})
 endforeach()
 add_custom_command(TARGET lockstep POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E make_directory ${PROJECT_BINARY_DIR}/manual ${manual})

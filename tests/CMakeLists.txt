@@ -113,7 +113,8 @@ lockstep_test(findings DEPENDS lockstep::findings)
 lockstep_test(reports DEPENDS lockstep::reports)
 lockstep_script_test(Schemas.DescribeTheJsonOutput reports 300 reports/export/schemas_test.py
   $<TARGET_FILE:lockstep>)
-lockstep_test(harness EXCEPT assess campaign directed DEPENDS lockstep::harness)
+lockstep_library(bench/scoreboard DEPENDS lockstep::harness)
+lockstep_test(harness EXCEPT assess campaign directed DEPENDS lockstep::scoreboard)
 # The decisions of `lockstep test`, on an application in memory. They start no program.
 lockstep_test(directed IN harness/directed DEPENDS lockstep::harness lockstep::deployment)
 lockstep_test(assess IN harness/assess DEPENDS lockstep::harness lockstep::deployment)
@@ -217,10 +218,14 @@ foreach(driver postgres-jdbc psycopg pgx node-postgres pgbouncer mysql2 mariadb-
     programs/drivers/drivers_test.py $<TARGET_FILE:lockstep> ${driver})
 endforeach()
 lockstep_test(engine DEPENDS lockstep::engine)
-lockstep_test(cli EXCEPT help libraries DEPENDS lockstep::cli)
+lockstep_test(cli EXCEPT help libraries DEPENDS lockstep::cli lockstep::scoreboard)
 lockstep_script_test(Lessons.ShowTheirMechanismsAndAnswerTheirExercises cli 300
   cli/browse/lessons_test.py $<TARGET_FILE:lockstep>)
-lockstep_test(help IN cli/help DEPENDS lockstep::cli RUNS lockstep)
+# The generator of docs/reference/. A test runs it, and `./dev test --update-golden` keeps its pages.
+lockstep_library(tools/reference DEPENDS lockstep::cli)
+lockstep_uses_headers(lockstep_reference nlohmann_json::nlohmann_json)
+lockstep_embed(lockstep_reference schema_files lockstep::schema_files docs/*.schema.json)
+lockstep_test(help IN cli/help DEPENDS lockstep::reference RUNS lockstep)
 foreach(shell bash zsh zsh-installed fish)
   lockstep_script_test(Completion.TabCompletesValues/${shell} help 300 cli/help/completion_test.py
     $<TARGET_FILE:lockstep> ${shell})
@@ -310,7 +315,7 @@ lockstep_tool(raft_safety backends/raft/safety/main.cpp ${raft_safety}
   DEPENDS lockstep::backends lockstep::sim)
 lockstep_tool(digests digests/main.cpp DEPENDS lockstep::harness)
 foreach(tool costs shrinking strokes)
-  lockstep_tool(${tool} ${PROJECT_SOURCE_DIR}/bench/${tool}.cpp DEPENDS lockstep::harness)
+  lockstep_tool(${tool} ${PROJECT_SOURCE_DIR}/bench/${tool}.cpp DEPENDS lockstep::scoreboard)
 endforeach()
 
 lockstep_script_test(Manual.LinksWorkAndEachPageIsInTheNavigation docs 300 docs/manual_test.py)

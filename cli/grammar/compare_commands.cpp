@@ -20,7 +20,7 @@ OptionGroups bind_envelope(Request& request) {
            Option{"-p,--property", "NAME", &envelope.property, "The only property that must pass"}
                .by_default("belief-exclusion, and undamaged data")
                .listed_in({"properties"}),
-           Option{"-n,--runs,--seeds", "N", &envelope.seeds,
+           Option{"-n,--runs", "N", &envelope.seeds,
                   "Random runs per point, besides those at the worst moments"}
                .range(1, 1'000'000),
            Option{"--columns", "N", &envelope.columns, "Number of values on the x axis"}.range(

@@ -1,21 +1,11 @@
-// The commands for large searches: exhaust, campaign, merge and scoreboard.
+// The commands for large searches: exhaust, campaign and merge.
 #include "cli/grammar/shared_options.hpp"
-#include "cli/grammar/values.hpp"
 
 namespace lockstep::grammar {
 namespace {
 
 OptionGroups bind_exhaust(Request& request) {
   auto& exhaust = request.verb.emplace<ExhaustRequest>();
-  const Option max_faults =
-      Option{"--max-faults", "N", &exhaust.faults, "Maximum faults per run"}.range(
-          1, max_injected_faults);
-  const Setter name_or_count = [&exhaust, max_faults](const std::string& value) {
-    if (value.find_first_not_of("-0123456789") == std::string::npos)
-      return store_value(max_faults, value);
-    exhaust.kinds.push_back(value);
-    return std::string();
-  };
   return {
       {"Arguments",
        {Option{"", "LOCK", &exhaust.scenario.lock,
@@ -26,13 +16,14 @@ OptionGroups bind_exhaust(Request& request) {
       basic_scenario_options(exhaust.scenario, "2", ""),
       {"Search",
        {
-           Option{"-f,--faults,--kinds", "FAULTS", name_or_count,
+           Option{"-f,--faults", "FAULTS", &exhaust.kinds,
                   "Kinds of fault to inject: pause, crash, delay, loss or clock-jump, or narrower "
-                  "names such as client-crash. A number means --max-faults"}
+                  "names such as client-crash"}
                .comma_separated()
                .by_default("all")
                .suggest({"pause", "crash", "message-delay", "packet-loss", "clock-jump"}),
-           max_faults,
+           Option{"--max-faults", "N", &exhaust.faults, "Maximum faults per run"}.range(
+               1, max_injected_faults),
            workers_option(&exhaust.workers),
        }},
       {"Exit code",
@@ -77,41 +68,6 @@ OptionGroups bind_merge(Request& request) {
            }}};
 }
 
-OptionGroups bind_scoreboard(Request& request) {
-  auto& board = request.verb.emplace<ScoreboardRequest>();
-  return {
-      {"Bugs",
-       {
-           Option{"-l,--locks", "NAMES", &board.locks, "Built-in locks and scenarios to search"}
-               .comma_separated()
-               .by_default("all known bugs")
-               .listed_in({"locks", "scenarios"}),
-           Option{"--of", "KIND", &board.of, "Which known bugs to include"}.one_of(
-               {"locks", "scenarios", "all"}),
-           Option{"--cells", "", &board.cells,
-                  "Count each failing cell of the matrix as a bug, instead of each lock"},
-       }},
-      {"Search",
-       {
-           Option{"--strategy", "NAMES", &board.strategies, "Strategies to measure"}
-               .comma_separated()
-               .by_default("all")
-               .listed_in({"strategies"}),
-           Option{"--repetitions", "N", &board.repetitions,
-                  "Searches per bug and strategy, each with its own seed"},
-           Option{"--all-kinds", "", &board.all_kinds,
-                  "Inject all kinds of faults, not only those known to trigger the bug"},
-           workers_option(&board.workers),
-       }},
-      {"Output", {output_option(board.output, "scoreboard.md and scoreboard.json")}},
-      {"Limits",
-       {
-           Option{"-n,--runs", "N", &board.runs, "Maximum runs per search"},
-           Option{"--cpu", "SECONDS", &board.cpu, "Maximum CPU time per search"}.range(1, 3600),
-       }},
-  };
-}
-
 }  // namespace
 
 CommandGroup search_commands() {
@@ -142,14 +98,6 @@ CommandGroup search_commands() {
            {{"Merge two shards", "lockstep merge all.sqlite shard-1.sqlite shard-2.sqlite"},
             {"Add another shard later", "lockstep merge all.sqlite shard-3.sqlite"}},
            bind_merge},
-          {"scoreboard",
-           "Measure how fast each search strategy finds known bugs",
-           "Reports the runs and the CPU time that each strategy needs.",
-           {{"Compare all strategies on one bug",
-             "lockstep scoreboard --locks redis-setpx-del --repetitions 3"},
-            {"Measure one strategy, and save the table",
-             "lockstep scoreboard --locks redis-setnx --strategy swarm -o scores"}},
-           bind_scoreboard},
       },
       true};
 }

@@ -1,4 +1,4 @@
-// The commands about Lockstep itself: doctor, completion, man, manual, version and help.
+// The commands about Lockstep itself: doctor, completion, man, version and help.
 #include "cli/grammar/shared_options.hpp"
 
 namespace lockstep::grammar {
@@ -17,27 +17,12 @@ OptionGroups bind_completion(Request& request) {
                {"bash", "zsh", "fish"})}}};
 }
 
-OptionGroups bind_manual(Request& request) {
-  auto& manual = request.verb.emplace<ManualRequest>();
-  return {
-      {"Arguments",
-       {Option{"", "FORMAT", &manual.form, "What to generate"}.one_of(
-           {"man", "markdown", "bash", "zsh", "fish"})}},
-      {"Output",
-       {Option{"-o,--output", "DIR", &manual.output,
-               "Directory for the Markdown pages. Replaces only generated pages"}
-            .output_path()}},
-  };
-}
-
 OptionGroups bind_help(Request& request) {
   auto& help = request.verb.emplace<HelpRequest>();
-  return {
-      {"Arguments",
-       {Option{
-           "", "TOPIC", &help.topic,
-           "A command, a topic of `lockstep list`, or one of exit-codes, aliases and environment"}
-            .listed_in({"help"})}}};
+  return {{"Arguments",
+           {Option{"", "TOPIC", &help.topic,
+                   "A command, a topic of `lockstep list`, exit-codes or environment"}
+                .listed_in({"help"})}}};
 }
 
 }  // namespace
@@ -65,13 +50,6 @@ CommandGroup setup_commands() {
            "The output is in roff format.",
            {{"Read the page", "lockstep man | man -l -"}, {"Save it", "lockstep man > lockstep.1"}},
            bind_without_options<ManualRequest>},
-          {"manual",
-           "Write the reference as Markdown",
-           "It includes the locks, workloads and faults of loaded plugins. The other formats are "
-           "those of `lockstep man` and `lockstep completion`.",
-           {{"Write the reference", "lockstep manual markdown -o reference"},
-            {"Hide the count of pages", "lockstep manual markdown -o reference -q"}},
-           bind_manual},
           {"version",
            "Print the version",
            "The part after the plus sign identifies the simulator's source code. Builds with the "

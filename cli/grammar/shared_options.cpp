@@ -37,8 +37,8 @@ OptionGroup basic_scenario_options(ScenarioRequest& scenario, std::string client
                   .by_default("1")
                   .last_wins(),
               Option{"--set", "NAME=VALUE", &scenario.settings,
-                     "Change a setting of the lock or workload, such as ttl=10s. See `lockstep "
-                     "list locks NAME`"}
+                     "Change a setting of the lock or workload, such as lease=10s. See "
+                     "`lockstep list locks NAME`"}
                   .variadic(),
           }};
 }

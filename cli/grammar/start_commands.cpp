@@ -30,7 +30,8 @@ OptionGroups bind_init(Request& request) {
   return {
       {"Arguments",
        {Option{"", "TARGET", &init.target,
-               "An application's directory or Compose file, your own program, or a lock"}
+               "An application's directory or Compose file, your own program, a lock, or a "
+               "lockstep.json to convert"}
             .listed_in({"locks"})
             .path()}},
       {"Project",
@@ -54,7 +55,9 @@ OptionGroups bind_new(Request& request) {
                .required()
                .suggest({"example", "server", "workers", "lock", "program", "workload", "fault",
                          "model"}),
-           Option{"", "NAME", &project.name, "The project's name, such as my-lock"}.path(),
+           Option{"", "NAME", &project.name, "The project's name, such as my-lock"}
+               .required()
+               .path(),
        }},
       {"Project",
        {

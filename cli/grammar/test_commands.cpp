@@ -69,15 +69,14 @@ OptionGroups bind_sweep(Request& request) {
            Option{"-n,--runs", "N", &sweep.runs, "Number of runs"}.by_default(
                "1000, or as many as --budget allows"),
            budget_option(sweep.budget, "no limit"),
-           Option{"--fail-fast,--stop-at-first", "", &sweep.stop_at_first,
-                  "Stop at the first violation"},
+           Option{"--fail-fast", "", &sweep.stop_at_first, "Stop at the first violation"},
            Option{"--shrink,!--no-shrink", "", &sweep.shrink,
                   "Reduce the failing run to a minimal case, or keep it unchanged"}
                .by_default("--shrink"),
            Option{"--strategy", "NAME", &sweep.strategy,
                   "How to choose faults (see `lockstep list strategies`)"}
                .listed_in({"strategies"}),
-           Option{"--max-faults,--placed", "N", &sweep.placed,
+           Option{"--max-faults", "N", &sweep.placed,
                   "Maximum faults per run with `--strategy exhaustive`"}
                .by_default("1")
                .range(1, max_injected_faults),

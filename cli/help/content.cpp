@@ -130,35 +130,6 @@ std::vector<Section> exit_code_sections() {
   };
 }
 
-std::vector<Section> alias_sections() {
-  std::vector<Section> sections{
-      {"",
-       "Both names in each row mean the same. Names of settings and resource policies also work in "
-       "scenario files and in lockstep.json. `lockstep list faults -v` shows the other spellings "
-       "of each fault."},
-      {"Options",
-       "",
-       {
-           {"--faults pause", "`--faults gc-pause`"},
-           {"--faults default", "`--faults usual`"},
-           {"--set lease=10s", "`--set ttl=10s`"},
-           {"--set session=10s", "`--set lease=10s`, if the lock calls its lease a session"},
-           {"sweep --max-faults N", "`sweep --placed N`"},
-           {"exhaust --max-faults N", "`exhaust --faults N`"},
-           {"exhaust --faults NAMES", "`exhaust --kinds NAMES`"},
-           {"envelope --runs N", "`envelope --seeds N`"},
-           {"init --ci none", "`new app`"},
-       }},
-  };
-  for (const char* topic : {"resources", "columns"}) {
-    sections.push_back({std::string(catalog::find_topic(topic)->title),
-                        "JSON and saved files use the second name."});
-    for (const catalog::Entry& entry : catalog::entries_of(topic))
-      sections.back().terms.push_back({entry.name, entry.alias});
-  }
-  return sections;
-}
-
 std::vector<Section> environment_sections() {
   return {
       {"Environment",

@@ -18,7 +18,6 @@ Section global_option_section();
 std::vector<grammar::Example> first_examples();
 
 std::vector<Section> exit_code_sections();
-std::vector<Section> alias_sections();
 std::vector<Section> environment_sections();
 
 struct HelpTopic {
@@ -26,7 +25,6 @@ struct HelpTopic {
   std::vector<Section> (*sections)();
 };
 inline constexpr HelpTopic help_topics[] = {{"exit-codes", exit_code_sections},
-                                            {"aliases", alias_sections},
                                             {"environment", environment_sections}};
 
 /// Every word that `lockstep help` accepts.

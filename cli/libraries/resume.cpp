@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "cli/libraries/table_json.hpp"
-#include "cli/output/signature.hpp"
+#include "cli/output/result_names.hpp"
 #include "core/digest.hpp"
 #include "engine/build.hpp"
 #include "formats/history/detect.hpp"

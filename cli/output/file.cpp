@@ -12,7 +12,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cli/output/signature.hpp"
 #include "cli/support/descriptor.hpp"
 #include "formats/text/checksum.hpp"
 
@@ -21,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A single file has no manifest, so it carries its own checksum if the file system allows that.
+/// A single file has no manifest, so it carries its own checksum.
 constexpr const char* checksum_attribute = "user.lockstep.checksum";
 
 tl::unexpected<Complaint> cannot_write(const std::string& path, const std::string& why,
@@ -106,16 +105,32 @@ bool write_through(const std::string& path, const std::string& content) {
   return target.number() >= 0 && write_all(target.number(), content);
 }
 
+/// Holds the checksum on a file system without extended attributes.
+fs::path checksum_file_of(const fs::path& place) {
+  return place.parent_path() / fmt::format(".{}.lockstep-checksum", place.filename().string());
+}
+
+void record_checksum(const fs::path& place, const std::string& checksum) {
+  if (::setxattr(place.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0) == 0) return;
+  std::error_code absent;
+  fs::remove(checksum_file_of(place), absent);
+  write_new_file(checksum_file_of(place).string(), checksum);
+}
+
+/// Empty if there is none.
+std::string recorded_checksum(const fs::path& place) {
+  std::array<char, 64> stored{};
+  if (::getxattr(place.c_str(), checksum_attribute, stored.data(), stored.size() - 1) <= 0)
+    std::ifstream(checksum_file_of(place)).read(stored.data(), stored.size() - 1);
+  return stored.data();
+}
+
 bool replace(const fs::path& place, const std::string& content) {
   const fs::path fresh = beside(place);
   std::error_code absent;
   const fs::file_status before = fs::status(place, absent);
   errno = 0;
   bool written = write_new_file(fresh.string(), content);
-  if (written) {
-    const std::string checksum = checksum_of(content);
-    ::setxattr(fresh.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0);
-  }
   if (written && fs::exists(before)) {
     written = ::chmod(fresh.c_str(), static_cast<mode_t>(before.permissions())) == 0;
   }
@@ -152,15 +167,9 @@ Checked<void> check_overwrite(const std::string& path) {
   if (kind_of(path) != Kind::file || !fs::exists(path, absent) || fs::is_empty(path, absent)) {
     return {};
   }
-  std::array<char, 64> stored{};
-  const bool has_checksum =
-      ::getxattr(path.c_str(), checksum_attribute, stored.data(), stored.size() - 1) > 0;
-  if (has_checksum) {
-    if (checksum_of_file(path) == stored.data()) return {};
-  } else if (const Signature signature = signature_of(path);
-             signature == Signature::report || signature == Signature::page) {
-    return {};
-  }
+  const std::string recorded = recorded_checksum(without_links(path));
+  const bool has_checksum = !recorded.empty();
+  if (has_checksum && checksum_of_file(path) == recorded) return {};
   return wrong_usage(has_checksum ? "this file was changed after lockstep wrote it"
                                   : "this file exists, and lockstep did not write it as a report",
                      path, "delete the file, or use another path");
@@ -172,7 +181,8 @@ bool lies_in(const std::string& path, const std::string& folder) {
   return plain(path).parent_path() == plain(fs::path(folder) / "file").parent_path();
 }
 
-Checked<void> write_whole_file(const std::string& path, const std::string& content) {
+Checked<void> write_whole_file(const std::string& path, const std::string& content,
+                               FileOwner owner) {
   const Kind kind = kind_of(path);
   if (kind == Kind::folder)
     return cannot_write(path, "it is a directory", "add a file name to the path");
@@ -184,8 +194,9 @@ Checked<void> write_whole_file(const std::string& path, const std::string& conte
   if (Checked<void> ok = check_folder(path, place); !ok) return ok;
   std::error_code problem;  // Writing the file then reports it.
   fs::create_directories(place.parent_path(), problem);
-  if (replace(place, content)) return {};
-  return cannot_write(path, errno);
+  if (!replace(place, content)) return cannot_write(path, errno);
+  if (owner == FileOwner::lockstep) record_checksum(place, checksum_of(content));
+  return {};
 }
 
 }  // namespace lockstep

@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "cli/output/manifest.hpp"
-#include "cli/output/signature.hpp"
+#include "cli/output/result_names.hpp"
 #include "cli/output/staging.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/wording/plain.hpp"
@@ -114,7 +114,7 @@ Checked<void> write_output(const std::string& folder, const std::vector<OutputFi
   for (const OutputFile& file : files) {
     // check_output relies on knowing every name in advance.
     if (!is_result_name(fs::path(file.name).filename().string())) {
-      throw std::logic_error("cli/output/signature.cpp does not list " + file.name);
+      throw std::logic_error("cli/output/result_names.cpp does not list " + file.name);
     }
   }
   try {

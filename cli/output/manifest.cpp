@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "cli/output/file.hpp"
-#include "cli/output/signature.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/syntax/placed_json.hpp"
@@ -52,8 +51,7 @@ Ownership ownership_of_failure_pages(const fs::path& directory) {
   const std::vector<OutputEntry> entries = inspect_output(directory, problem);
   const bool replaceable =
       !problem && !entries.empty() && std::ranges::all_of(entries, &OutputEntry::is_replaceable);
-  return replaceable ? std::ranges::max(entries, {}, &OutputEntry::ownership).ownership
-                     : Ownership::foreign;
+  return replaceable ? Ownership::generated : Ownership::foreign;
 }
 
 }  // namespace
@@ -70,27 +68,19 @@ std::string manifest_of(const std::vector<OutputFile>& files) {
 
 std::vector<OutputEntry> inspect_output(const fs::path& directory, std::error_code& problem) {
   const std::optional<ManifestChecksums> manifest = read_manifest(directory);
-  bool has_result = manifest.has_value();
   std::vector<OutputEntry> entries;
   for (const fs::directory_entry& found : fs::directory_iterator(directory, problem)) {
     OutputEntry entry{found.path().filename().string()};
     std::error_code absent;
     const fs::file_status status = found.symlink_status(absent);
-    if (fs::is_directory(status) && describes_a_failure(entry.name)) {
+    if (manifest && fs::is_directory(status) && describes_a_failure(entry.name)) {
       entry.ownership = ownership_of_failure_pages(found.path());
     } else if (fs::is_regular_file(status) && manifest) {
       entry.ownership = ownership_by_manifest(found.path(), *manifest);
-    } else if (fs::is_regular_file(status) && is_result_name(entry.name)) {
-      const Signature signature = signature_of(found.path());
-      if (signature != Signature::none) entry.ownership = Ownership::unverified;
-      has_result = has_result || signature > Signature::scenario;
     }
     entries.push_back(std::move(entry));
   }
   if (problem == std::errc::no_such_file_or_directory) problem.clear();
-  if (!has_result) {
-    for (OutputEntry& entry : entries) entry.ownership = Ownership::foreign;
-  }
   std::ranges::sort(entries, {}, &OutputEntry::name);
   return entries;
 }

@@ -15,19 +15,16 @@ namespace lockstep {
 std::string manifest_of(const std::vector<OutputFile>& files);
 
 enum class Ownership : std::uint8_t {
-  generated,   // Lockstep wrote it, and it has not changed
-  unverified,  // it looks like Lockstep's, but there is no manifest to compare it with
-  edited,      // Lockstep wrote it, and it has changed
-  foreign      // any other file or link, and any subdirectory that outlives the result
+  generated,  // Lockstep wrote it, and it has not changed
+  edited,     // Lockstep wrote it, and it has changed
+  foreign     // any other file or link, and any subdirectory that outlives the result
 };
 
 struct OutputEntry {
   std::string name;
   Ownership ownership = Ownership::foreign;
 
-  bool is_replaceable() const {
-    return ownership == Ownership::generated || ownership == Ownership::unverified;
-  }
+  bool is_replaceable() const { return ownership == Ownership::generated; }
 };
 
 /// The entries of a directory, sorted by name. Sets `problem` if it exists but cannot be read.

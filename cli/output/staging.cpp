@@ -110,12 +110,9 @@ void StagingDirectory::replace_result() {
     publish();
     return;
   }
-  std::vector<std::string> unverified;
   for (const OutputEntry& entry : entries) {
-    if (entry.ownership == Ownership::unverified) unverified.push_back(entry.name);
     if (!entry.is_replaceable()) add_stand_in(entry.name);
   }
-  if (!unverified.empty()) add_backup(unverified);
   throw_errno_unless(sync_directory(path_) && exchange_paths(path_, target_));
   published_ = true;
   sync_directory(target_.parent_path());
@@ -145,12 +142,6 @@ void StagingDirectory::add_stand_in(const std::string& name) {
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(stand_in)) {
     stand_ins_.emplace_back(entry.path(), inode_of(entry.path()));
   }
-}
-
-/// Without a manifest there is no way to know whether the user has edited these files.
-void StagingDirectory::add_backup(const std::vector<std::string>& names) {
-  const fs::path backup = create_numbered_directory((path_ / ".lockstep-backup.").string());
-  for (const std::string& name : names) link_tree(target_ / name, backup / name);
 }
 
 /// Runs after the exchange, so `path_` is the old directory. It is inspected again because another

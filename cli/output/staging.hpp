@@ -38,7 +38,6 @@ class StagingDirectory {
  private:
   void link_tree(const std::filesystem::path& from, const std::filesystem::path& to);
   void add_stand_in(const std::string& name);
-  void add_backup(const std::vector<std::string>& names);
   void empty_old_directory() const;
 
   std::filesystem::path target_;

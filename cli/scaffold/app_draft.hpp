@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/requests.hpp"
 #include "cli/scaffold/frameworks.hpp"
 #include "cli/scaffold/http_tests.hpp"
 #include "cli/support/complaint.hpp"
@@ -85,9 +86,9 @@ Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& dr
 /// The text of lockstep.toml. Each guess has a comment that starts with `guess_mark`.
 std::string text_of_draft(const AppDraft& draft);
 
-/// The text of a lockstep.toml that names a program or a lock.
-std::string text_of_target(const std::string& target, const std::vector<std::string>& services,
-                           const std::vector<std::string>& plugins);
+/// The text of a lockstep.toml that names a program or a lock. `accepted` is as for --accept.
+std::string text_of_target(const ScenarioRequest& target,
+                           const std::vector<std::string>& accepted = {});
 
 constexpr std::string_view guess_mark = "# GUESS:";
 

@@ -139,21 +139,41 @@ std::string example_invariant(const AppDraft& draft) {
 
 }  // namespace
 
-std::string text_of_target(const std::string& target, const std::vector<std::string>& services,
-                           const std::vector<std::string>& plugins) {
-  std::string text = "[test]\n" + toml_line("target", toml_string(target));
-  if (!services.empty()) text += toml_line("service", toml_strings(services));
-  if (!plugins.empty()) text += toml_line("plugin", toml_strings(plugins));
-  return text +
-         "\n# A risk that is listed here does not fail the test. Each needs a reason.\n[accept]\n"
-         "# pause = \"the job may run twice\"\n";
+std::string text_of_target(const ScenarioRequest& target,
+                           const std::vector<std::string>& accepted) {
+  std::string text = "[test]\n" + toml_line("target", toml_string(target.lock));
+  for (const auto& [key, words] :
+       {std::pair("service", &target.services), std::pair("plugin", &target.plugins),
+        std::pair("faults", &target.faults)}) {
+    if (!words->empty()) text += toml_line(key, toml_strings(*words));
+  }
+  for (const auto& [key, word] :
+       {std::pair("workload", &target.workload), std::pair("resource", &target.resource),
+        std::pair("clients", &target.clients), std::pair("duration", &target.duration),
+        std::pair("seed", &target.seed)}) {
+    if (*word) text += toml_line(key, toml_string(**word));
+  }
+  for (const std::string& setting : target.settings) {
+    const std::size_t equals = setting.find('=');
+    text += "set." + toml_line(setting.substr(0, equals), toml_string(setting.substr(equals + 1)));
+  }
+  text += "\n# A risk that is listed here does not fail the test. Each needs a reason.\n[accept]\n";
+  for (const std::string& risk : accepted) {
+    const std::size_t equals = risk.find('=');
+    std::string value = toml_string("accepted without a reason");
+    if (equals != std::string::npos) {
+      value = fmt::format("{{ reason = {}, margin = {} }}", value,
+                          toml_string(risk.substr(equals + 1)));
+    }
+    text += toml_line(risk.substr(0, equals), value, "write your reason");
+  }
+  return accepted.empty() ? text + "# pause = \"the job may run twice\"\n" : text;
 }
 
 std::string text_of_draft(const AppDraft& draft) {
-  std::string text =
-      draft.sources.empty()
-          ? ""
-          : fmt::format("# Drafted from {}.\n", printable(listed(draft.sources)));
+  std::string text = draft.sources.empty()
+                         ? ""
+                         : fmt::format("# Drafted from {}.\n", printable(listed(draft.sources)));
   for (const std::string& omission : draft.omissions)
     text += fmt::format("# {}\n", printable(omission));
   const bool has_compose = !draft.compose_file.empty();

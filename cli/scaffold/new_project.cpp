@@ -157,11 +157,13 @@ std::string ci_file(const Sources& sources) {
 
 std::vector<OutputFile> project_of_program(const std::string& name) {
   const auto fill = [&name](std::string_view text) { return filled(text, "program", name); };
+  ScenarioRequest target;
+  target.lock = fill("./my_lock.py");
   return {{fill("my_lock.py"), fill(templates::worker_py)},
           {"README.md", fill(templates::worker_readme_md)},
           {github_workflow_path, github_workflow({.packages = {"python3-redis"}})},
           {".gitignore", "/out/\n/lockstep-report/\n"},
-          {"lockstep.toml", text_of_target(fill("./my_lock.py"), {}, {})}};
+          {"lockstep.toml", text_of_target(target)}};
 }
 
 Checked<Sources> sources_of(const std::string& what, const std::string& on) {

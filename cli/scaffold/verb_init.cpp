@@ -1,4 +1,5 @@
-// lockstep init: drafts a lockstep.toml, and a CI workflow that tests it.
+// lockstep init: drafts a lockstep.toml, and a CI workflow that tests it. It also converts a
+// lockstep.json.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include "cli/output/file.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/scaffold/app_draft.hpp"
+#include "cli/scaffold/old_checks.hpp"
 #include "cli/scaffold/workflow.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -49,6 +51,7 @@ struct ProjectDraft {
   bool is_application = false;
   std::vector<std::string> host_directories{"."};  // whose programs run without an image
   std::vector<std::string> unused_builds{};
+  ConvertedChecks checks{};  // without a script if there is no lockstep.json
 };
 
 bool is_present(const fs::path& path) {
@@ -129,18 +132,30 @@ Checked<ProjectDraft> draft_application(const fs::path& directory, const std::st
   return draft;
 }
 
+Checked<ProjectDraft> draft_of_checks(const fs::path& file, const VerbContext& context) {
+  const Checked<ConvertedChecks> checks = convert_checks(file, context.plugins);
+  if (!checks) return complain(checks.error());
+  return ProjectDraft{.directory = file.has_parent_path() ? file.parent_path() : ".",
+                      .text = checks->project,
+                      .checks = *checks};
+}
+
 Checked<ProjectDraft> draft_project(const InitRequest& request, const VerbContext& context) {
   const fs::path target = request.target;
   std::error_code absent;
-  if (find_backend(request.target) == nullptr && fs::is_directory(target, absent))
-    return draft_application(target, "");
+  if (find_backend(request.target) == nullptr && fs::is_directory(target, absent)) {
+    return is_present(target / old_checks_file) ? draft_of_checks(target / old_checks_file, context)
+                                                : draft_application(target, "");
+  }
+  if (target.extension() == ".json") return draft_of_checks(target, context);
   if (target.extension() == ".yml" || target.extension() == ".yaml")
     return draft_application(target.has_parent_path() ? target.parent_path() : ".",
                              target.filename());
   ScenarioRequest scenario = request.options;
   scenario.lock = request.target;
   if (const Checked<DrawOptions> known = drawing(scenario); !known) return complain(known.error());
-  ProjectDraft draft{.text = text_of_target(request.target, scenario.services, context.plugins)};
+  scenario.plugins = context.plugins;
+  ProjectDraft draft{.text = text_of_target(scenario)};
   for (const std::string& service : scenario.services) add_packages_of(service, draft.workflow);
   return draft;
 }
@@ -177,7 +192,8 @@ void print_init(const std::vector<std::string>& written, const std::vector<std::
   std::ostream& out = context.terminal.out;
   if (context.json) {
     JsonWriter json;
-    json.object().field("schema_version", 1).field("files", written).field("kept", kept).end();
+    json.object().field("schema_version", 1).field("files", written).field("kept", kept);
+    json.field("notes", draft.checks.notes).end();
     out << json.text() << "\n";
     return;
   }
@@ -187,7 +203,17 @@ void print_init(const std::vector<std::string>& written, const std::vector<std::
       out << "Add it to .gitlab-ci.yml with: include: .gitlab/lockstep.yml\n";
   }
   for (const std::string& file : kept) out << "Kept the existing " << printable(file) << "\n";
+  for (const std::string& note : draft.checks.notes) out << "note: " << printable(note) << "\n";
   if (context.terminal.quiet) return;
+  if (!draft.checks.script.empty()) {
+    out << fmt::format(
+        "\nThe script has one command for each check. Run it in your workflow, and delete the JSON "
+        "file:\n\n  {}bash {}\n\n`lockstep test` tries more faults on the target in "
+        "lockstep.toml.\n",
+        draft.directory == "." ? "" : "cd " + shell_path(draft.directory) + " && ",
+        checks_script_file);
+    return;
+  }
   out << fmt::format("\nCheck the lines marked GUESS, and then run:\n\n  lockstep test{}{}\n",
                      draft.is_application ? " --dry-run" : "",
                      draft.directory == "." ? "" : " " + shell_path(draft.directory));
@@ -201,7 +227,11 @@ Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& co
   const fs::path file = (draft->directory / deployment::default_deployment_file).lexically_normal();
   if (is_present(file)) add_needs_of_file(file, *draft);
   std::vector<OutputFile> files{{file, draft->text}};
-  if (request.ci != "none") files.push_back(workflow_file(request.ci, *draft));
+  const bool has_checks = !draft->checks.script.empty();
+  if (has_checks) files.push_back({file.parent_path() / checks_script_file, draft->checks.script});
+  // Whoever has checks has a workflow that runs them.
+  if (request.ci != "none" && !(has_checks && request.ci.empty()))
+    files.push_back(workflow_file(request.ci, *draft));
   std::vector<std::string> written;
   std::vector<std::string> kept;
   for (const OutputFile& one : files) {
@@ -209,7 +239,7 @@ Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& co
       kept.push_back(one.name);
       continue;
     }
-    if (const Checked<void> ok = write_whole_file(one.name, one.content); !ok)
+    if (const Checked<void> ok = write_whole_file(one.name, one.content, FileOwner::user); !ok)
       return complain(ok.error());
     written.push_back(one.name);
   }

@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <system_error>
 
-#include "cli/output/file.hpp"
 #include "cli/output/staging.hpp"
 #include "cli/scaffold/app_draft.hpp"
 #include "cli/scaffold/install_location.hpp"
@@ -66,39 +65,23 @@ void make_scripts_executable(const std::string& folder, const std::vector<Output
   }
 }
 
-void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
-  terminal.out << fmt::format("{}: {}, and its lockstep.toml\n", printable(folder), file);
-  if (terminal.quiet) return;
-  terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
+/// Empty for a project in C++.
+std::string description_of(const NewRequest& request, const std::vector<OutputFile>& files) {
+  if (request.what == "example") return "a ticket shop with a bug";
+  if (request.what == "server") return "a lock server for several nodes, a worker that uses it";
+  if (request.what == "workers") return "an example worker for each cluster";
+  return request.what == "program" ? files.front().name : "";
 }
 
 void tell(const NewRequest& request, const std::string& folder,
           const std::vector<OutputFile>& files, Terminal& terminal) {
-  if (request.what == "example") {
-    terminal.out << fmt::format("{}: a ticket shop with a bug, and its lockstep.toml\n",
-                                printable(folder));
-    if (!terminal.quiet)
-      terminal.out << fmt::format("\n  cd {}\n  lockstep test --quick\n", shell_path(folder));
-    return;
-  }
-  if (request.what == "server") {
-    terminal.out << fmt::format("{}: a lock server for several nodes, and a worker that uses it\n",
-                                printable(folder));
+  if (const std::string description = description_of(request, files); !description.empty()) {
+    terminal.out << fmt::format("{}: {}, and its lockstep.toml\n", printable(folder), description);
     if (terminal.quiet) return;
-    terminal.out << fmt::format(
-        "\n  cd {}\n  lockstep test ./worker.py --service '3x ./server.py' --resource fence-all\n",
-        shell_path(folder));
+    terminal.out << fmt::format("\n  cd {}\n  lockstep test{}\n", shell_path(folder),
+                                request.what == "example" ? " --quick" : "");
     return;
   }
-  if (request.what == "workers") {
-    terminal.out << fmt::format("{}: an example worker for each cluster\n",
-                                printable(folder));
-    if (terminal.quiet) return;
-    terminal.out << fmt::format("\n  cd {}\n  lockstep test ./etcd_worker.py --service etcd:3\n",
-                                shell_path(folder));
-    return;
-  }
-  if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
   terminal.out << fmt::format("{}: {}, and a test\n", printable(folder),
                               files.front().name);
   if (terminal.quiet) return;
@@ -109,8 +92,7 @@ void tell(const NewRequest& request, const std::string& folder,
   terminal.out << fmt::format("  cd {}\n  cmake -B build && cmake --build build\n",
                               shell_path(folder));
   if (request.what == "lock") {
-    terminal.out << fmt::format("  lockstep test --plugin build/{} {} --quick\n", library,
-                                request.name);
+    terminal.out << "  lockstep test --quick\n";
   } else {
     terminal.out << fmt::format("  lockstep list --plugin build/{}\n  ctest --test-dir build\n",
                                 library);
@@ -131,8 +113,20 @@ Checked<std::vector<OutputFile>> files_for(const NewRequest& request) {
     files.push_back({github_workflow_path, github_workflow(workflow)});
     return copy(example::files);
   }
-  if (request.what == "server") return copy(example_server::files);
-  if (request.what == "workers") return copy(example_workers::files);
+  ScenarioRequest target;
+  if (request.what == "server") {
+    target.lock = "./worker.py";
+    target.services = {"3x ./server.py"};
+    target.resource = "fence-all";
+    files.push_back({"lockstep.toml", text_of_target(target)});
+    return copy(example_server::files);
+  }
+  if (request.what == "workers") {
+    target.lock = "./etcd_worker.py";
+    target.services = {"etcd:3"};
+    files.push_back({"lockstep.toml", text_of_target(target)});
+    return copy(example_workers::files);
+  }
   return new_project(request.what, request.name, request.on);
 }
 
@@ -146,50 +140,9 @@ void print_json(const std::string& folder, const std::vector<OutputFile>& files,
   terminal.out << json.text() << "\n";
 }
 
-Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& context) {
-  std::string folder = !request.output.empty() ? std::string(request.output)
-                       : request.name.empty()  ? "."
-                                               : request.name;
-  const bool names_compose_file = folder.ends_with(".yml") || folder.ends_with(".yaml");
-  const std::string compose_file = names_compose_file ? fs::path(folder).filename() : "";
-  if (names_compose_file) folder = folder == compose_file ? "." : fs::path(folder).parent_path();
-  const std::string path = (fs::path(folder) / "lockstep.toml").lexically_normal();
-  std::error_code absent;
-  if (!fs::is_directory(folder, absent))
-    return complain({ExitCode::bad_file,
-                     "this is not a directory",
-                     folder,
-                     {},
-                     "name the application's directory, or its Compose file"});
-  if (fs::exists(fs::symlink_status(path, absent))) {
-    return complain({ExitCode::bad_file,
-                     "this file already exists",
-                     path,
-                     {},
-                     "edit it, or remove it to get a new draft"});
-  }
-  const Checked<AppDraft> draft = draft_app(folder, compose_file);
-  if (!draft) return complain(draft.error());
-  const std::string text = text_of_draft(*draft);
-  if (const Checked<void> written = write_whole_file(path, text); !written)
-    return complain(written.error());
-  if (context.json) {
-    print_json(folder, {{"lockstep.toml", text}}, context.terminal);
-    return ExitCode::met;
-  }
-  context.terminal.out << fmt::format(
-      "Wrote {}. Check the lines marked GUESS, and then run: lockstep test --dry-run{}\n",
-      printable(path), folder == "." ? "" : " " + shell_path(path));
-  if (!context.terminal.quiet) context.terminal.out << "\n" << text;
-  return ExitCode::met;
-}
-
 }  // namespace
 
 Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
-  if (request.what == "app") return write_app(request, context);
-  if (request.name.empty())
-    return wrong_usage("NAME is required", {}, "for example: lockstep new lock my-lock");
   const Checked<std::vector<OutputFile>> files = files_for(request);
   if (!files) return complain(files.error());
   const std::string folder = request.output.empty() ? request.name : request.output;

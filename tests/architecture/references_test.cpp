@@ -16,8 +16,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 // These are output files of the program, or a pattern for names.
-const std::set<std::string> not_in_the_repository = {"summary.md", "scoreboard.md",
-                                                     "score/scoreboard.md", "locks/other.md",
+const std::set<std::string> not_in_the_repository = {"summary.md", "locks/other.md",
                                                      "NNNN-what-was-decided.md"};
 
 // The sources, the documents and the data files.
@@ -47,8 +46,8 @@ bool is_path_character(char c) {
 // Code that generates pages, or tests them, names them relative to their directory in the manual.
 const std::map<std::string, std::string> generated_into = {
     {"cli/browse/lesson_pages.cpp", "docs/lessons"},
-    {"cli/reference/", "docs/reference"},
-    {"cli/reference/command_pages.cpp", "docs/reference/commands"},
+    {"tools/reference/", "docs/reference"},
+    {"tools/reference/command_pages.cpp", "docs/reference/commands"},
     {"tests/cli/help/", "docs/reference"},
 };
 

@@ -60,12 +60,12 @@ TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
 }
 
 TEST_F(NoFalsePass, OtherSearchesDoNotPassAnUntestedProperty) {
-  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--faults", "1", "--kinds", "crash",
+  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--max-faults", "1", "--faults", "crash",
                            "--property", "token-order"})
                 .code,
             ExitCode::undecided);
   EXPECT_EQ(lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
-                           "--columns", "2", "--seeds", "2", "--property=token-order"})
+                           "--columns", "2", "--runs", "2", "--property=token-order"})
                 .code,
             ExitCode::undecided);
 }

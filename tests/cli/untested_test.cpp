@@ -37,7 +37,7 @@ TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {
 TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {
   const auto drawn = [](const std::string& flag) {
     return lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
-                          "--columns", "2", "--seeds", "2", flag});
+                          "--columns", "2", "--runs", "2", flag});
   };
   for (const auto& [flag, why] : {std::pair("--property=loss-detection", "is only a metric"),
                                   std::pair("--property=bounded-wait", "is only a metric"),

@@ -98,8 +98,8 @@ TEST(Usage, EachMistakeIsNamedWithANextStep) {
        {"--json", "--seed 1 run redlock", "run redlock --seed", "run redlock extra",
         "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-paus",
         "run redlock --faults default,crash", "run redlock --set colour=red",
-        "run zk-seq --set sesion=5s", "exhaust redlock --faults 9", "lesson --all the-herd",
-        "envelope redlock --x pause=0..1s", "completion csh", "manual markdown"}) {
+        "run zk-seq --set sesion=5s", "exhaust redlock --max-faults 9", "lesson --all the-herd",
+        "envelope redlock --x pause=0..1s", "completion csh"}) {
     const Ran ran = lockstep_with(split_at(line, " "));
     EXPECT_EQ(ran.code, ExitCode::usage) << line;
     errors += std::string("$ lockstep ") + line + "\n" + ran.err;

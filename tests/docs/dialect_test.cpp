@@ -52,7 +52,7 @@ TEST_F(PlainEnglish, TheManualUsesStandardTerms) {
 TEST_F(PlainEnglish, AllHelpUsesStandardTerms) {
   const char* const dev_help = "'" LOCKSTEP_SOURCE_DIR "/dev' help";
   for (const char* command : {"lockstep --help", "lockstep man", "lockstep help exit-codes",
-                              "lockstep help aliases", "lockstep help environment", dev_help}) {
+                              "lockstep help environment", dev_help}) {
     EXPECT_EQ(matches_in_output(command), "") << command;
   }
   int commands = 0;

@@ -12,8 +12,8 @@ using testing::HasSubstr;
 /// Loads the shell's completion script, and then runs `line`. $program is the path of lockstep.
 Said with_completion(const std::string& name, const std::string& line) {
   const std::string load = name == "fish"
-                               ? "$program manual fish | source; "
-                               : "compdef() { :; }; source <($program manual " + name + "); ";
+                               ? "$program completion fish | source; "
+                               : "compdef() { :; }; source <($program completion " + name + "); ";
   return shell("program=" LOCKSTEP_PROGRAM " " + name + " -c '" + load + line + "'");
 }
 
@@ -25,12 +25,12 @@ Said completed_by_bash(const std::string& words) {
 
 TEST(Manual, EveryFormKnowsEveryVerb) {
   for (const Said& said :
-       {shell(LOCKSTEP_PROGRAM " manual man"), completed_by_bash(""),
+       {shell(LOCKSTEP_PROGRAM " man"), completed_by_bash(""),
         with_completion("zsh",
                         "_describe() { print $whole }; words=($program); CURRENT=2; _lockstep"),
         with_completion("fish", "complete -C \"$program \"")}) {
     EXPECT_EQ(said.code, 0) << said.text;
-    for (const char* verb : {"run", "sweep", "replay", "new", "manual"}) {
+    for (const char* verb : {"run", "sweep", "replay", "new", "completion"}) {
       EXPECT_THAT(said.text, HasSubstr(verb));
     }
   }

@@ -250,7 +250,7 @@ TEST(Mischief, ALeakIsGivenUpAfterTheMemoryThatItMayUse) {
 TEST(Mischief, EndsNoEnvelope) {
   const Said measured =
       with_plugin("mischief", "envelope",
-                  "crashes --x pause=0..2s --y drift=0..10% --seeds 1 --columns 2 --json -q");
+                  "crashes --x pause=0..2s --y drift=0..10% --runs 1 --columns 2 --json -q");
   EXPECT_EQ(measured.code, 70) << measured.text;
   const nlohmann::json columns = json_of(measured).at("columns");
   ASSERT_EQ(columns.size(), 2U);
@@ -267,7 +267,7 @@ TEST(Mischief, IsToldByTheExitCodesOfEnvelopes) {
         std::tuple("floods --max-events 20000", 2, "gave up after 20000 events")}) {
     const Said measured = with_plugin(
         "mischief", "envelope",
-        std::string(lock) + " -d 20s --x pause=0..2s --y drift=0..10% --seeds 1 --columns 1");
+        std::string(lock) + " -d 20s --x pause=0..2s --y drift=0..10% --runs 1 --columns 1");
     EXPECT_EQ(measured.code, code) << measured.text;
     EXPECT_THAT(measured.text, HasSubstr(what));
     EXPECT_THAT(measured.text, HasSubstr("unknown from 0% to 10%"));

@@ -204,11 +204,21 @@ do_bench() {
     say "Wrote bench/results.md"
     return
   fi
+  run_benchmark lockstep_bench "$@"
+}
+
+do_scoreboard() {
+  need program bench
+  run_benchmark scoreboard "$@"
+}
+
+# run_benchmark TARGET [ARGUMENT...]
+run_benchmark() {
   if [[ -f $root/build/release/build.ninja ]]; then
     configure release LOCKSTEP_BENCH=ON
   else
     configure release LOCKSTEP_BENCH=ON LOCKSTEP_TESTS=OFF
   fi
-  compile release lockstep_bench
-  exec "$root/build/release/lockstep_bench" "$@"
+  compile release "$1"
+  exec "$root/build/release/$1" "${@:2}"
 }

@@ -19,7 +19,7 @@ libboost-iostreams-dev | program | reads and writes gzip
 zlib1g-dev           | program | recorded HTTP bodies in Deflate
 libsimdjson-dev      | program | reads histories and logs in JSON
 libpugixml-dev       | program | logs in XML
-libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
+libyaml-cpp-dev      | program | reads Compose files for `lockstep init`
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test

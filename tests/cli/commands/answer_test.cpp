@@ -171,8 +171,8 @@ TEST_F(AnswerFirst, RequireChangesJUnitAndStopAtFirstButNoGuaranteeInJson) {
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("failures=\"1\""));
   EXPECT_EQ(run_json(fixed_run + require_no_loss).at("verdicts"),
             run_json(fixed_run).at("verdicts"));
-  EXPECT_EQ(run_json(fenced_sweep + require_no_loss + Words{"--stop-at-first"}).at("runs"), 10);
-  EXPECT_EQ(run_json(redlock_sweep + require_no_loss + Words{"--stop-at-first"}).at("runs"), 2);
+  EXPECT_EQ(run_json(fenced_sweep + require_no_loss + Words{"--fail-fast"}).at("runs"), 10);
+  EXPECT_EQ(run_json(redlock_sweep + require_no_loss + Words{"--fail-fast"}).at("runs"), 2);
 }
 
 TEST_F(AnswerFirst, AResourceAliasGivesTheSameRunAsItsCode) {

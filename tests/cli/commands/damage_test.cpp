@@ -45,7 +45,7 @@ TEST_F(DamagedData, FailsASweepAndItsExports) {
   EXPECT_EQ(sweep_with({"--export", "junit=" + path("junit.xml")}).code, ExitCode::violation);
   EXPECT_THAT(content(path("junit.xml")),
               testing::ContainsRegex("no-lost-update[^>]*>\n *<failure"));
-  EXPECT_LT(nlohmann::json::parse(sweep_with({"--stop-at-first", "--json"}).out).at("runs"), 12);
+  EXPECT_LT(nlohmann::json::parse(sweep_with({"--fail-fast", "--json"}).out).at("runs"), 12);
 }
 
 TEST_F(DamagedData, ProtectedDataPasses) {

@@ -90,7 +90,7 @@ TEST(FaultNames, TextShowsTheNewNameAndJsonKeepsTheOldOne) {
   expect({"envelope", "redis-setpx", "-d", "2s", "--runs", "1", "--columns", "2", "--x",
           "jump=0..1s", "--y", "lease=1s..2s"},
          "clock-jump from", R"("name": "jump")");
-  expect({"exhaust", "redis-setpx", "--kinds", "late"}, "\n  delay ", R"("resource": "RP0")");
+  expect({"exhaust", "redis-setpx", "--faults", "late"}, "\n  delay ", R"("resource": "RP0")");
 }
 
 }  // namespace

@@ -55,13 +55,13 @@ class MisleadingRun : public ScratchFolder {
 };
 
 TEST_F(MisleadingRun, BlamesTheMissingExpiryAndNotTheHolder) {
-  run_as({"redis-setnx-expire", "--faults", "usual", "--swarm", "--seed", "16"});
+  run_as({"redis-setnx-expire", "--faults", "default", "--swarm", "--seed", "16"});
   EXPECT_EQ(story.assumption, Assumption::left_behind_ends);
   expect_story("no_expiry");
 }
 
 TEST_F(MisleadingRun, DistinguishesAnExpiryFromItsLaterDiscovery) {
-  run_as({"row-ttl-txntime", "--faults", "usual", "--swarm", "--seed", "1"});
+  run_as({"row-ttl-txntime", "--faults", "default", "--swarm", "--seed", "1"});
   const auto& service = outcome.record.service;
   EXPECT_TRUE(std::ranges::any_of(service, [&](const ServiceEvent& event) {
     return event.change == GrantChange::expired && event.at == decisive_time();
@@ -172,7 +172,7 @@ TEST_F(MisleadingRun, DistinguishesAReleasedGrantFromAnUnacknowledgedOne) {
 }
 
 TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
-  run_as({"pg-session-autoreconnect", "--faults", "usual", "--swarm", "--seed", "6"});
+  run_as({"pg-session-autoreconnect", "--faults", "default", "--swarm", "--seed", "6"});
   EXPECT_THAT(explanation_of("belief-exclusion"), HasSubstr(at(first(GrantChange::expired).at)));
   std::string text = explanation_of("belief-exclusion");
   for (const StoryStep& step : story.steps) text += "\n" + step.text;
@@ -180,7 +180,7 @@ TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
 }
 
 TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
-  run_as({"row-look-then-take", "--faults", "usual", "--swarm", "--seed", "2"});
+  run_as({"row-look-then-take", "--faults", "default", "--swarm", "--seed", "2"});
   const ServiceEvent end = first(GrantChange::expired);
   EXPECT_THAT(explanation_of("belief-exclusion"), HasSubstr(client_name(outcome.record, end.by)));
   expect_cli_golden("stories/overwritten_lease", explanation_of("belief-exclusion"));

@@ -1,4 +1,5 @@
-#include "tests/cli/ctrl_c.hpp"
+#include "bench/scoreboard/measurement.hpp"
+#include "engine/named_scenarios.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -34,7 +35,7 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
                                          "--json"};
   std::vector<std::string> sweep = {"sweep",      "redis-fence-atomic", "--strategy",
                                     "exhaustive", "--faults",           "pause,late-reply"};
-  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--kinds", "pause,late"};
+  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--faults", "pause,late"};
   sweep.insert(sweep.end(), tail.begin(), tail.end());
   exhaust.insert(exhaust.end(), tail.begin(), tail.end());
   const auto without_clock = [](const std::string& json) {
@@ -52,7 +53,7 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
 
 TEST_F(SearchVerbs, ExhaustSaysItsBound) {
   const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "fence-all",
-                                 "--kinds", "pause,late", "--set", "operations=1"});
+                                 "--faults", "pause,late", "--set", "operations=1"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   expect_cli_golden("exhaust/bound", ran.out.substr(0, ran.out.rfind("\n\n")));
 }
@@ -63,13 +64,13 @@ TEST_F(SearchVerbs, ExhaustTakesNothingForSafeThatWasNotTested) {
   EXPECT_THAT(brief.out, testing::StartsWith("UNKNOWN  redis-setpx: "));
   EXPECT_THAT(brief.out, HasSubstr("no event at which to inject a fault"));
   const Ran other = lockstep_with(
-      {"exhaust", "redis-setpx", "--kinds", "crash", "--property", "fenced-safety", "--json"});
+      {"exhaust", "redis-setpx", "--faults", "crash", "--property", "fenced-safety", "--json"});
   EXPECT_EQ(other.code, ExitCode::undecided) << other.out;
   EXPECT_THAT(other.out, HasSubstr("\"fenced-safety\""));
 }
 
 TEST_F(SearchVerbs, ExhaustKeepsTheViolatingRun) {
-  const Ran ran = lockstep_with({"exhaust", "redis-setpx", "--kinds", "pause", "--expect",
+  const Ran ran = lockstep_with({"exhaust", "redis-setpx", "--faults", "pause", "--expect",
                                  "violation", "--json", "-o", path("found")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("\"property\": "));
@@ -78,7 +79,7 @@ TEST_F(SearchVerbs, ExhaustKeepsTheViolatingRun) {
 
 TEST_F(SearchVerbs, ExhaustWritesIntoItsFolderAgain) {
   for (int i = 0; i < 2; ++i) {
-    const Ran ran = lockstep_with({"exhaust", "redis-setpx", "--kinds", "pause", "--expect",
+    const Ran ran = lockstep_with({"exhaust", "redis-setpx", "--faults", "pause", "--expect",
                                    "violation", "-o", path("same")});
     EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
     EXPECT_THAT(ran.err, testing::StartsWith("seed 1\n"));
@@ -86,63 +87,21 @@ TEST_F(SearchVerbs, ExhaustWritesIntoItsFolderAgain) {
 }
 
 TEST_F(SearchVerbs, ExhaustRefusesWhatItCantPlace) {
-  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--kinds", "earthquake"}).code,
+  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--faults", "earthquake"}).code,
             ExitCode::usage);
   EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--property", "beauty"}).code,
             ExitCode::usage);
 }
 
-TEST_F(SearchVerbs, TheScoreboardLeavesNoNameOut) {
-  const auto refused = [](const std::string& locks) {
-    const Ran ran = lockstep_with({"scoreboard", "--locks", locks, "--repetitions", "1"});
-    EXPECT_EQ(ran.code, ExitCode::usage);
-    return ran.err;
-  };
-  expect_cli_golden("scoreboard/unknown_names", refused("redis-setpx,redis-setpz") +
-                                                    refused("redis-setpx,write-after-pause-fixed"));
-}
-
-TEST_F(SearchVerbs, TheScoreboardComparesWithRandomWhereThatWasMeasured) {
-  const auto table = [](const std::string& strategies) {
-    return lockstep_with({"scoreboard", "--locks", "redis-setpx", "--strategy", strategies,
-                          "--repetitions", "1", "-q"})
-        .out;
-  };
-  expect_cli_golden("scoreboard/without_random", mask_numbers(table("swarm")));
-  expect_cli_golden("scoreboard/with_random", mask_numbers(table("swarm,random")));
-}
-
-TEST_F(SearchVerbs, AnInterruptedScoreboardSaysThatItIsAPart) {
-  std::ostringstream out;
-  CtrlCAtTheFirstWord buffer;
-  std::ostream err(&buffer);
-  const ExitCode code = run_cli({"scoreboard", "--locks", "redis-setpx,write-after-pause",
-                                 "--strategy", "swarm", "--repetitions", "1", "-o", path("score")},
-                                Terminal{out, err});
-  EXPECT_EQ(code, ExitCode::interrupted);
-  EXPECT_THAT(content(path("score/scoreboard.md")), HasSubstr("**Interrupted: 1 of 2 bugs were"));
-}
-
-TEST_F(SearchVerbs, TheScoreboardIsATableAndJson) {
-  const Ran ran =
-      lockstep_with({"scoreboard", "--locks", "redis-setpx,write-after-pause", "--strategy",
-                     "swarm,targeted", "--repetitions", "2", "-q", "-o", path("score")});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("| write-after-pause | pause |"));
-  EXPECT_THAT(content(path("score/scoreboard.json")), HasSubstr("\"always_found\": 2"));
-  EXPECT_EQ(content(path("score/scoreboard.md")), ran.out);
-  EXPECT_THAT(ran.out, HasSubstr("--locks redis-setpx,write-after-pause --strategy "));
-  EXPECT_EQ(nlohmann::json::parse(content(path("score/scoreboard.json"))).at("interrupted"), false);
-  EXPECT_EQ(lockstep_with({"scoreboard", "--locks", "no-such-lock"}).code, ExitCode::usage);
-}
-
 TEST_F(SearchVerbs, SLOW_ASwarmFindsWhatNeedsTwoFaultsThatMeetOrAClockThatIsAnHourOff) {
-  const Ran ran =
-      lockstep_with({"scoreboard", "--of", "scenarios", "--locks",
-                     "clock-of-the-fifth-server,fair-lock-purged-queue", "--strategy", "swarm",
-                     "--repetitions", "2", "--runs", "400", "--cpu", "600", "-q", "--json"});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("\"always_found\": 2"));
+  const ScoreOptions options{
+      .strategies = {"swarm"}, .repetitions = 2, .most_runs = 400, .most_cpu = 600s};
+  for (const char* name : {"clock-of-the-fifth-server", "fair-lock-purged-queue"}) {
+    const NamedScenario& saved = *find_named_scenario(name);
+    const auto lines = measure_scoreboard({known_bug(name, saved.scenario, saved.about.violates)},
+                                          options, [](const ScoreLine&) {});
+    EXPECT_EQ(lines.at(0).scores.at(0).found, 2U) << name;
+  }
 }
 
 }  // namespace

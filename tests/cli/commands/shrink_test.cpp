@@ -75,7 +75,7 @@ TEST_F(EnvelopeVerb, SLOW_KeepsAScenarioOnEachSideOfTheLine) {
   const Ran ran =
       lockstep_with({"envelope", "redis-setpx", "-d", "20s", "--set", "lease=2s", "--set",
                      "work_max=10ms", "--x", "clock-drift=0..10%", "--y", "pause=0..8s",
-                     "--columns", "3", "--seeds", "4", "-o", path("line")});
+                     "--columns", "3", "--runs", "4", "-o", path("line")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
   EXPECT_THAT(names("line"),
               testing::UnorderedElementsAre(manifest_name, "envelope.html", "envelope.json",
@@ -91,7 +91,7 @@ TEST_F(EnvelopeVerb, SLOW_KeepsAScenarioOnEachSideOfTheLine) {
 TEST_F(EnvelopeVerb, SaysWhyAPropertyIsNeverJudged) {
   const Ran ran =
       lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
-                     "--columns", "2", "--seeds", "2", "-p", "fenced-safety", "-o", path("never")});
+                     "--columns", "2", "--runs", "2", "-p", "fenced-safety", "-o", path("never")});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
   const nlohmann::json result = nlohmann::json::parse(content(path("never/envelope.json")));
   const std::string why = result.at("notes").at(0).get<std::string>();
@@ -119,7 +119,7 @@ TEST_F(EnvelopeVerb, OffersNoFaultsBesideThoseOfItsAxes) {
 TEST_F(EnvelopeVerb, OneColumnIsAtOneValue) {
   const Ran ran =
       lockstep_with({"envelope", "redis-setpx", "-d", "10s", "--x", "clock-drift=0..10%", "--y",
-                     "pause=0..8s", "--columns", "1", "--seeds", "1"});
+                     "pause=0..8s", "--columns", "1", "--runs", "1"});
   EXPECT_THAT(ran.out, HasSubstr("clock-drift at 0%\n"));
 }
 

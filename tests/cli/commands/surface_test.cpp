@@ -16,9 +16,11 @@ using testing::StartsWith;
 
 class Surface : public ScratchFolder {};
 
-TEST_F(Surface, ARemovedCommandIsAUsageError) {
-  for (const char* name : {"ci", "compare", "versus", "explain"})
+TEST_F(Surface, ARemovedCommandOrOptionIsAUsageError) {
+  for (const char* name : {"ci", "compare", "versus", "explain", "scoreboard", "manual"})
     EXPECT_EQ(lockstep_with({name, "--help"}).code, ExitCode::usage) << name;
+  for (const char* option : {"--placed=1", "--stop-at-first", "--faults=usual", "--set=ttl=1s"})
+    EXPECT_EQ(lockstep_with({"sweep", "redis-setpx", option}).code, ExitCode::usage) << option;
 }
 
 TEST_F(Surface, EachFaultIsListedAndReportedUnderItsName) {

@@ -31,7 +31,7 @@ TEST(Help, EveryCommandHasItsOwnExamplesAndNoParserInternals) {
 }
 
 TEST(Help, EveryPageFitsTheTerminal) {
-  std::vector<std::string> topics{"", "exit-codes", "aliases", "environment"};
+  std::vector<std::string> topics{"", "exit-codes", "environment"};
   for (const grammar::Command& command : grammar::all_commands()) topics.push_back(command.name);
   for (const std::size_t width : {60u, 80u}) {
     for (const std::string& topic : topics) {

@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
 
-#include "cli/reference/markdown.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "tests/cli/driver.hpp"
-#include "tests/sdk/shell.hpp"
+#include "tools/reference/markdown.hpp"
+#include "tools/reference/pages.hpp"
 
 namespace lockstep {
 namespace {
@@ -12,8 +14,12 @@ namespace fs = std::filesystem;
 
 class Reference : public ScratchFolder {
  protected:
-  static Said generate(const std::string& directory) {
-    return shell("LOCKSTEP_PLUGIN= '" LOCKSTEP_PROGRAM "' manual markdown -o '" + directory + "'");
+  static void generate(const fs::path& directory) {
+    deployment::add_deployment_lock();
+    for (const OutputFile& page : reference::all_pages()) {
+      fs::create_directories((directory / page.name).parent_path());
+      std::ofstream(directory / page.name) << page.content;
+    }
   }
 
   static std::vector<std::string> generated_pages(const fs::path& directory) {
@@ -29,10 +35,10 @@ class Reference : public ScratchFolder {
 
 TEST_F(Reference, TheCommittedPagesMatchTheProgram) {
   const fs::path committed = LOCKSTEP_SOURCE_DIR "/docs/reference";
-  ASSERT_EQ(generate(path("new")).code, 0);
+  generate(path("new"));
   const std::vector<std::string> pages = generated_pages(path("new"));
   if (std::getenv("LOCKSTEP_UPDATE") != nullptr) {
-    ASSERT_EQ(generate(committed).code, 0);
+    generate(committed);
     for (const std::string& page : generated_pages(committed)) {
       if (!std::ranges::binary_search(pages, page)) fs::remove(committed / page);
     }
@@ -45,13 +51,6 @@ TEST_F(Reference, TheCommittedPagesMatchTheProgram) {
     EXPECT_EQ(content(committed / page), content(path("new/" + page)))
         << page << " is out of date. Run ./dev test --update-golden.";
   }
-}
-
-TEST_F(Reference, AHandwrittenPageIsNeverReplaced) {
-  file("README.md", "mine");
-  EXPECT_EQ(generate(path("")).code, 64);
-  EXPECT_THAT(names(), testing::ElementsAre("README.md"));
-  EXPECT_EQ(content(path("README.md")), "mine");
 }
 
 TEST_F(Reference, TextCannotBecomeMarkup) {

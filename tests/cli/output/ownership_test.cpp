@@ -1,8 +1,8 @@
 // No command deletes or overwrites a file that the user wrote, edited or passed as input.
 #include <sys/stat.h>
-#include <sys/xattr.h>
 
 #include "cli/output/manifest.hpp"
+#include "formats/text/checksum.hpp"
 #include "reports/report.hpp"
 #include "tests/cli/driver.hpp"
 
@@ -80,44 +80,11 @@ TEST_F(UsersFiles, KeepTheDirectoryOfAFailureFromBeingDeletedWithItsCampaign) {
   EXPECT_EQ(content(path("out/failure.1.odds/odds.html")), "old and edited");
 }
 
-TEST_F(UsersFiles, SurviveInADirectoryOfAnEarlierRelease) {
+TEST_F(UsersFiles, IncludeEverythingInADirectoryWithoutAManifest) {
   copy_released_run("old");
-  file("old/notes.txt", "mine");
-  append("old/report.txt", "an edit that no signature can reveal\n");
   const std::string report = content(path("old/report.txt"));
-  ASSERT_EQ(run_into("old").code, ExitCode::met);
-  EXPECT_EQ(lockstep_with({"replay", path("old")}).code, ExitCode::met);
-  EXPECT_EQ(content(path("old/notes.txt")), "mine");
-  EXPECT_EQ(content(path("old/.lockstep-backup.1/report.txt")), report);
-}
-
-TEST_F(UsersFiles, WithTheNameOfAResultBlockADirectoryOfAnEarlierRelease) {
-  copy_released_run("replaced");
-  file("replaced/report.txt", "notes\n");
-  EXPECT_EQ(run_into("replaced").code, ExitCode::usage);
-  copy_released_run("commented");
-  append("commented/scenario.toml", "# my remark\n");
-  EXPECT_EQ(run_into("commented").code, ExitCode::usage);
-}
-
-TEST_F(UsersFiles, AreNotSuspectedInAnyResultThatHasLostItsManifest) {
-  lockstep_with({"run", "write-after-pause", "-o", path("run")});
-  const std::vector<std::vector<std::string>> commands = {
-      {"sweep", "write-after-pause", "-n", "2", "--campaign", path("c.sqlite")},
-      {"campaign", path("c.sqlite")},
-      {"check", path("run")},
-      {"odds", path("run"), "--futures", "1"},
-      {"matrix", "-l", "redis-setpx", "-f", "G", "-n", "1"},
-      {"scoreboard", "-l", "redis-setpx", "--repetitions", "1", "--strategy", "swarm"},
-      {"lesson", "the-pause-and-the-late-write"}};
-  for (std::vector<std::string> command : commands) {
-    const std::string folder = path(command.front());
-    command.insert(command.end(), {"-o", folder});
-    lockstep_with(command);
-    ASSERT_TRUE(fs::remove(fs::path(folder) / manifest_name)) << folder;
-    const Checked<void> allowed = check_output(folder);
-    EXPECT_TRUE(allowed) << told(allowed.error());
-  }
+  EXPECT_EQ(run_into("old").code, ExitCode::usage);
+  EXPECT_EQ(content(path("old/report.txt")), report);
 }
 
 TEST_F(UsersFiles, IncludeTheInputsOfTheSameCommand) {
@@ -151,7 +118,7 @@ TEST_F(UsersFiles, AreNotOverwrittenByAnOptionThatNamesOneFile) {
   EXPECT_EQ(run_with({"--export", "junit=" + file("empty", "")}).code, ExitCode::met);
 }
 
-TEST_F(UsersFiles, DoNotIncludeAnEarlierExportOrACopyOfIt) {
+TEST_F(UsersFiles, DoNotIncludeAnEarlierExportButDoIncludeACopyOfIt) {
   for (const Report& report : all_reports()) {
     const std::string name(report.name);
     const auto export_to = [&](const std::string& target) {
@@ -159,14 +126,19 @@ TEST_F(UsersFiles, DoNotIncludeAnEarlierExportOrACopyOfIt) {
     };
     export_to(path(name));
     EXPECT_EQ(export_to(path(name)), ExitCode::met) << name;
-    EXPECT_EQ(export_to(file(name + ".copy", content(path(name)))), ExitCode::met) << name;
+    EXPECT_EQ(export_to(file(name + ".copy", content(path(name)))), ExitCode::usage) << name;
   }
 }
 
+TEST_F(UsersFiles, DoNotIncludeAnExportWhoseChecksumLiesBesideIt) {
+  const std::string summary = file("summary.md", "a report\n");
+  file(".summary.md.lockstep-checksum", checksum_of("another report\n"));
+  EXPECT_EQ(run_with({"--export", "markdown=" + summary}).code, ExitCode::usage);
+  file(".summary.md.lockstep-checksum", checksum_of("a report\n"));
+  EXPECT_EQ(run_with({"--export", "markdown=" + summary}).code, ExitCode::met);
+}
+
 TEST_F(UsersFiles, IncludeAnEditedExport) {
-  if (::setxattr(file("probe", "").c_str(), "user.probe", "1", 1, 0) != 0) {
-    GTEST_SKIP() << "needs a file system with extended attributes";
-  }
   run_with({"--export", "markdown=" + path("summary.md")});
   append("summary.md", "my remark\n");
   EXPECT_THAT(run_with({"--export", "markdown=" + path("summary.md")}).err,

@@ -108,7 +108,7 @@ std::string lead_in(const std::string& page) {
 TEST_F(Pages, AnEnvelopeSaysWhereTheLockIsSafe) {
   const Ran ran =
       lockstep_with({"envelope", "redis-setpx", "-d", "20s", "--x", "pause=0..8s", "--y",
-                     "lease=1s..12s", "--columns", "4", "--seeds", "3", "-o", path("line")});
+                     "lease=1s..12s", "--columns", "4", "--runs", "3", "-o", path("line")});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
   expect_cli_golden("envelope/safe_range", lead_in(content(path("line/envelope.html"))));
 }
@@ -117,7 +117,7 @@ TEST_F(Pages, AnEnvelopeStatesNoGeneralRuleIfPointsAreUndecided) {
   for (const std::string cut : {"--duration=1ms", "--max-events=100"}) {
     const Ran ran =
         lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
-                       "--columns", "5", "--seeds", "3", cut, "-o", path("open")});
+                       "--columns", "5", "--runs", "3", cut, "-o", path("open")});
     EXPECT_EQ(ran.code, ExitCode::undecided) << cut;
     expect_cli_golden("envelope/undecided" + cut.substr(1, cut.find('=') - 1),
                       lead_in(content(path("open/envelope.html"))));

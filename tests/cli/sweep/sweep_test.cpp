@@ -98,7 +98,7 @@ TEST_F(Sweep, SLOW_ItsPageHasCommandsThatMakeThePagesThatItNames) {
     }
     words.insert(words.end(), verb == "odds" ? std::initializer_list<std::string>{"--futures", "4"}
                                              : std::initializer_list<std::string>{"--columns", "2",
-                                                                                  "--seeds", "2"});
+                                                                                  "--runs", "2"});
     const Ran ran = lockstep_with(words);
     EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
     const std::string made = "failure.1." + verb + "/" + verb + ".html";
@@ -189,7 +189,7 @@ TEST_F(Sweep, AShardWithoutSeedsIsNoErrorAndTellsSo) {
 }
 
 TEST_F(Sweep, FlagsThatWouldDoNothingAreRefused) {
-  const Ran placed = sweep({"--placed", "2"});
+  const Ran placed = sweep({"--max-faults", "2"});
   EXPECT_EQ(placed.code, ExitCode::usage);
   const Ran every = sweep({"--fault-every", "5s"});
   EXPECT_EQ(every.code, ExitCode::usage);

@@ -1,4 +1,4 @@
-#include "harness/matrix/scoreboard.hpp"
+#include "bench/scoreboard/measurement.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// `lockstep new app`.
+// The drafts of `lockstep init`.
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {
@@ -7,10 +7,10 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-class NewApp : public ScratchFolder {
+class InitDraft : public ScratchFolder {
  protected:
   std::string draft() const {
-    const Ran ran = lockstep_with({"new", "app", path("")});
+    const Ran ran = lockstep_with({"init", "--ci", "none", path("")});
     EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
     std::string text = content(path("lockstep.toml"));
     const auto loaded = deployment::load_deployment({text, path("")});
@@ -19,7 +19,7 @@ class NewApp : public ScratchFolder {
   }
 };
 
-TEST_F(NewApp, AComposeFileIsReferredToAndNoValueOfItIsCopied) {
+TEST_F(InitDraft, AComposeFileIsReferredToAndNoValueOfItIsCopied) {
   std::filesystem::create_directories(path("api"));
   file("api/Dockerfile", "FROM python:3\nEXPOSE 8000\nCMD [\"gunicorn\", \"shop:app\"]\n");
   file("Procfile", "release: ./migrate\n");
@@ -40,16 +40,16 @@ services:
                     testing::Not(HasSubstr("TOKEN-4711"))));
 }
 
-TEST_F(NewApp, NamesTheOtherComposeFilesAndTakesOneOfThem) {
+TEST_F(InitDraft, NamesTheOtherComposeFilesAndTakesOneOfThem) {
   file("compose.yaml", "services: {web: {build: ., command: one}}");
   file("compose.test.yaml", "services: {api: {build: ., command: two}}");
   EXPECT_THAT(draft(), HasSubstr("pass it to `lockstep init`: compose.test.yaml."));
   std::filesystem::remove(path("lockstep.toml"));
-  EXPECT_THAT(lockstep_with({"new", "app", path("compose.test.yaml")}).out,
-              HasSubstr("[nodes.api]"));
+  lockstep_with({"init", "--ci", "none", path("compose.test.yaml")});
+  EXPECT_THAT(content(path("lockstep.toml")), HasSubstr("[nodes.api]"));
 }
 
-TEST_F(NewApp, AProcfileAndItsVariablesAreEnough) {
+TEST_F(InitDraft, AProcfileAndItsVariablesAreEnough) {
   file("Procfile", "release: ./migrate\r\nweb: node server.js\r\n");
   file(".env", "REDIS_URL=redis://localhost\n");
   EXPECT_THAT(draft(),
@@ -57,7 +57,7 @@ TEST_F(NewApp, AProcfileAndItsVariablesAreEnough) {
                     HasSubstr("prepare = \"./migrate\""), HasSubstr("port = 8000 }  # GUESS")));
 }
 
-TEST_F(NewApp, TheSourceCodeRevealsServicesAndTheirVariables) {
+TEST_F(InitDraft, TheSourceCodeRevealsServicesAndTheirVariables) {
   file("shop.py", R"(import psycopg2
 # import pymongo
 cache = connect(os.environ["REDIS_URL"])
@@ -69,7 +69,7 @@ db = connect(os.environ.get('DATABASE_URL'), os.getenv("PAYMENT_URL")))");
                              testing::Not(HasSubstr("mongo")), testing::Not(HasSubstr("PAYMENT"))));
 }
 
-TEST_F(NewApp, TheSourceCodeOverridesNoSettingAndInstalledPackagesAreNoPartOfIt) {
+TEST_F(InitDraft, TheSourceCodeOverridesNoSettingAndInstalledPackagesAreNoPartOfIt) {
   std::filesystem::create_directories(path("node_modules/orm"));
   file("node_modules/orm/index.js", "require('mongodb')");
   file("package.json", R"({"dependencies": {"mysql2": "3", "ioredis": "5"}})");
@@ -80,11 +80,11 @@ TEST_F(NewApp, TheSourceCodeOverridesNoSettingAndInstalledPackagesAreNoPartOfIt)
                     testing::Not(HasSubstr("mysql")), testing::Not(HasSubstr("env.DATABASE_URL"))));
 }
 
-TEST_F(NewApp, NeverReplacesAFileAndNamesTheLineOfBadYaml) {
+TEST_F(InitDraft, NeverReplacesAFileAndNamesTheLineOfBadYaml) {
   file("compose.yml", "services:\n  web: [\n");
-  EXPECT_THAT(lockstep_with({"new", "app", path("")}).err, HasSubstr("compose.yml:3"));
+  EXPECT_THAT(lockstep_with({"init", "--ci", "none", path("")}).err, HasSubstr("compose.yml:3"));
   file("lockstep.toml", "mine");
-  EXPECT_EQ(lockstep_with({"new", "app", path("")}).code, ExitCode::bad_file);
+  EXPECT_EQ(lockstep_with({"init", "--ci", "none", path("")}).code, ExitCode::bad_file);
   EXPECT_EQ(content(path("lockstep.toml")), "mine");
 }
 

@@ -25,8 +25,7 @@ campaign a.sqlite --shrink
 merge b.sqlite a.sqlite
 envelope redis-setpx --x pause=0..20s --y lease=1s..30s --runs 1 --columns 2
 matrix -l redis-setpx -f 0,G -n 1
-exhaust redis-setpx -f 1 -c 2
-scoreboard -l redis-setpx --repetitions 1 --cpu 1
+exhaust redis-setpx -c 2
 demo -o demo
 new lock mine
 list -v

@@ -72,17 +72,16 @@ test("shrink, odds, envelope", () => {
   valid("verbs.schema.json", JSON.parse(written("small/shrink.json")));
   prints("odds", "write-after-pause", "--futures", "4");
   prints("envelope", "redis-setpx-lease", "--x", "pause=0..20s", "--y", "drift=0..10%",
-    "--seeds", "1", "--columns", "3", "-o", "map");
+    "--runs", "1", "--columns", "3", "-o", "map");
   valid("verbs.schema.json", JSON.parse(written("map/envelope.json")));
 });
 
-test("matrix, libraries, exhaust, scoreboard", () => {
+test("matrix, libraries, exhaust", () => {
   prints("libraries", "redis-py", "-f", "none", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../data/libraries`);
   prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "0,G,fence-writes,FIFO", "-n", "2", "-o", "grid");
   valid("verbs.schema.json", JSON.parse(written("grid/matrix.json")));
-  prints("exhaust", "redis-setpx", "-f", "1", "-c", "2");
-  prints("exhaust", "redis-setpx-lease", "-f", "1", "-c", "2", "--kinds", "lost");
-  prints("scoreboard", "-l", "redis-setpx", "--repetitions", "1", "--cpu", "1");
+  prints("exhaust", "redis-setpx", "--max-faults", "1", "-c", "2");
+  prints("exhaust", "redis-setpx-lease", "--max-faults", "1", "-c", "2", "--faults", "lost");
 });
 
 test("check, of a circle and with a linearization", () => {

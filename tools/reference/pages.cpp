@@ -1,7 +1,7 @@
-#include "cli/reference/pages.hpp"
+#include "tools/reference/pages.hpp"
 
 #include "cli/help/content.hpp"
-#include "cli/reference/markdown.hpp"
+#include "tools/reference/markdown.hpp"
 
 namespace lockstep::reference {
 namespace {
@@ -11,7 +11,7 @@ These pages are generated from the program. In a terminal, use `lockstep help` a
 
 | Page | Contents |
 | --- | --- |
-| [Commands](commands/README.md) | Options, examples, aliases and environment variables |
+| [Commands](commands/README.md) | Options, examples and environment variables |
 | [Locks](locks/README.md) | Built-in locks by product, with guarantees and settings |
 | [Faults](faults.md) | Faults, matrix columns, risks and search strategies |
 | [Workloads](workloads.md) | What clients do while they hold the lock |

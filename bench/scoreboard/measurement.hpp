@@ -1,7 +1,6 @@
 #pragma once
 // How many runs and how much processor time each strategy needs to find each known bug.
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -33,7 +32,6 @@ struct ScoreOptions {
   std::uint64_t most_runs = 20'000;  // then a search gives up,
   Duration most_cpu = 10s;           // or after this much processor time
   unsigned workers = 0;              // searches at once, each in one thread
-  std::atomic<bool>* interrupted = nullptr;
 };
 
 /// What one strategy needed for one bug, over all repetitions. A search that gave up counts with

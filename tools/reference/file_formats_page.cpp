@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "cli/reference/markdown.hpp"
-#include "cli/reference/pages.hpp"
 #include "schema_files.hpp"
+#include "tools/reference/markdown.hpp"
+#include "tools/reference/pages.hpp"
 
 namespace lockstep::reference {
 namespace {

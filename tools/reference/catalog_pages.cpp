@@ -5,8 +5,8 @@
 #include <cctype>
 
 #include "cli/catalog/catalog.hpp"
-#include "cli/reference/markdown.hpp"
-#include "cli/reference/pages.hpp"
+#include "tools/reference/markdown.hpp"
+#include "tools/reference/pages.hpp"
 
 namespace lockstep::reference {
 namespace {

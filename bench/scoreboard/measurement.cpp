@@ -1,4 +1,4 @@
-#include "harness/matrix/scoreboard.hpp"
+#include "bench/scoreboard/measurement.hpp"
 
 #include <time.h>
 
@@ -135,7 +135,6 @@ Spent search(const KnownBug& bug, const Strategy& strategy, std::uint64_t repeti
   sweeping.first_seed = 1 + repetition * 1'000'000;
   sweeping.runs = options.most_runs;
   sweeping.workers = 1;
-  sweeping.interrupted = options.interrupted;
   sweeping.enough = [&](const SweepResult& result) {
     return violated(result) || cpu_now() - begin > options.most_cpu;
   };
@@ -176,7 +175,6 @@ ScoreLine measure(const KnownBug& bug, const ScoreOptions& options) {
   std::atomic<std::uint64_t> next{0};
   const auto work = [&] {
     for (std::uint64_t i = next.fetch_add(1); i < searches; i = next.fetch_add(1)) {
-      if (options.interrupted != nullptr && options.interrupted->load()) return;
       const std::string& name = options.strategies[i / options.repetitions];
       spent[i] = search(bug, *find_strategy(name), i % options.repetitions, options);
     }
@@ -239,7 +237,6 @@ std::vector<ScoreLine> measure_scoreboard(const std::vector<KnownBug>& bugs,
   std::vector<ScoreLine> lines;
   for (const KnownBug& bug : bugs) {
     ScoreLine line = measure(bug, options);
-    if (options.interrupted != nullptr && options.interrupted->load()) break;
     lines.push_back(std::move(line));
     done(lines.back());
   }

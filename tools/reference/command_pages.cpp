@@ -2,8 +2,8 @@
 #include <fmt/core.h>
 
 #include "cli/help/content.hpp"
-#include "cli/reference/markdown.hpp"
-#include "cli/reference/pages.hpp"
+#include "tools/reference/markdown.hpp"
+#include "tools/reference/pages.hpp"
 
 namespace lockstep::reference {
 namespace {
@@ -41,7 +41,6 @@ std::vector<OutputFile> command_pages() {
     pages.push_back({fmt::format("commands/{}.md", command.name), command_page(command)});
   index += section_blocks({help::global_option_section()}, 2, {"Option", "Description"});
   index += section_blocks(help::environment_sections(), 2, {"Variable", "Description"});
-  index += heading(2, "Aliases") + section_blocks(help::alias_sections(), 3, {"Name", "Alias"});
   pages.push_back({"commands/README.md", index});
   return pages;
 }
