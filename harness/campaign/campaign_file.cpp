@@ -1,11 +1,11 @@
 #include "harness/campaign/campaign_file.hpp"
 
 #include <fmt/core.h>
+#include <sqlite3.h>
 
 #include <filesystem>
 #include <optional>
 
-#include "harness/campaign/sqlite.hpp"
 #include "harness/campaign/tables.hpp"
 
 namespace lockstep {
@@ -28,7 +28,7 @@ auto guarded(Work work) -> CampaignResult<decltype(work())> {
     } else {
       return work();
     }
-  } catch (const SqliteFailure& failure) {
+  } catch (const SQLite::Exception& failure) {
     return refusal_of(told(failure));
   } catch (const CampaignError& error) {
     return refusal_of(error);
@@ -53,7 +53,7 @@ bool is_campaign(const Database& database) {
 bool is_empty(const Database& database) {
   // SQLite reads any file of one byte as an empty database.
   std::error_code absent;
-  if (fs::file_size(sqlite3_db_filename(database.raw(), "main"), absent) == 1) return false;
+  if (fs::file_size(sqlite3_db_filename(database.getHandle(), "main"), absent) == 1) return false;
   return asked(database, "SELECT count(*) FROM sqlite_master") == 0 &&
          asked(database, "PRAGMA application_id") == 0 &&
          asked(database, "PRAGMA user_version") == 0;
@@ -76,23 +76,26 @@ void require_campaign(const Database& database) {
 }  // namespace
 
 struct CampaignFile::Open {
-  Open(const std::string& path, int flags) : database(path, flags) {}
+  /// The timeout is for a process that was just killed, and still has the file open.
+  Open(const std::string& path, int flags) : database(path, flags, /*aBusyTimeoutMs=*/2000) {}
+
+  bool is_read_only() const { return sqlite3_db_readonly(database.getHandle(), "main") == 1; }
 
   /// Nobody else has it. The index of the log is then in memory, not in a file that is shared: so
   /// it works on the file systems of clusters, too. To be said before anything is read.
   void own() {
-    database.execute("PRAGMA locking_mode = EXCLUSIVE");
-    database.execute("PRAGMA temp_store = MEMORY");
+    database.exec("PRAGMA locking_mode = EXCLUSIVE");
+    database.exec("PRAGMA temp_store = MEMORY");
   }
 
   /// Each commit is on the disk.
   void log_ahead() {
-    database.execute("PRAGMA journal_mode = WAL");
-    database.execute("PRAGMA synchronous = FULL");
+    database.exec("PRAGMA journal_mode = WAL");
+    database.exec("PRAGMA synchronous = FULL");
   }
 
   void begin() {
-    if (sqlite3_get_autocommit(database.raw()) != 0) database.execute("BEGIN IMMEDIATE");
+    if (sqlite3_get_autocommit(database.getHandle()) != 0) database.exec("BEGIN IMMEDIATE");
   }
 
   Database database;
@@ -114,7 +117,7 @@ CampaignResult<CampaignFile> CampaignFile::take_up(const std::string& path,
                                                    const CampaignHead& head) {
   return guarded([&] {
     auto open = std::make_unique<Open>(path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
-    if (open->database.read_only()) throw SqliteFailure(SQLITE_READONLY, "");
+    if (open->is_read_only()) throw SQLite::Exception("", SQLITE_READONLY);
     open->own();
     const bool fresh = is_empty(open->database);
     if (!fresh) require_campaign(open->database);
@@ -141,7 +144,7 @@ CampaignResult<CampaignFile> CampaignFile::look_into(const std::string& path) {
   }
   return guarded([&] {
     auto open = std::make_unique<Open>(path, SQLITE_OPEN_READWRITE);
-    if (open->database.read_only() && !fs::exists(path + "-wal")) {
+    if (open->is_read_only() && !fs::exists(path + "-wal")) {
       // Nothing to be applied, and nothing that could be written beside it.
       const std::string uri = "file:" + in_uri(fs::absolute(path).string()) + "?immutable=1";
       open = std::make_unique<Open>(uri, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
@@ -157,8 +160,7 @@ CampaignResult<void> CampaignFile::add(const RunRow& run) {
   return guarded([&] {
     open_->begin();
     if (!open_->add_run) open_->add_run.emplace(open_->database, insert_run(""));
-    bind(*open_->add_run, run);
-    open_->add_run->run();
+    insert(*open_->add_run, run);
   });
 }
 
@@ -166,24 +168,22 @@ CampaignResult<void> CampaignFile::add(const FailureRow& failure) {
   return guarded([&] {
     open_->begin();
     if (!open_->add_failure) open_->add_failure.emplace(open_->database, insert_failure());
-    bind(*open_->add_failure, failure);
-    open_->add_failure->run();
+    insert(*open_->add_failure, failure);
   });
 }
 
 CampaignResult<void> CampaignFile::add(const ShrunkRow& shrunk) {
   return guarded([&] {
     open_->begin();
-    open_->database.execute(make_shrunk());
+    open_->database.exec(make_shrunk());
     Statement add(open_->database, insert_shrunk("OR REPLACE"));
-    bind(add, shrunk);
-    add.run();
+    insert(add, shrunk);
   });
 }
 
 CampaignResult<void> CampaignFile::commit() {
   return guarded([&] {
-    if (sqlite3_get_autocommit(open_->database.raw()) == 0) open_->database.execute("COMMIT");
+    if (sqlite3_get_autocommit(open_->database.getHandle()) == 0) open_->database.exec("COMMIT");
   });
 }
 
@@ -193,9 +193,8 @@ CampaignResult<void> CampaignFile::take_over(const CampaignFile& other) {
     Database& database = open_->database;
     Statement add_run(database, insert_run("OR IGNORE"));
     const auto visited = other.each_run([&](const RunRow& run) {
-      bind(add_run, run);
-      add_run.run();
-      if (database.changes() > 0) return;
+      insert(add_run, run);
+      if (database.getChanges() > 0) return;
       if (find_run(database, run.index) == run) return;
       throw CampaignError{
           CampaignError::Kind::diverged,
@@ -207,16 +206,14 @@ CampaignResult<void> CampaignFile::take_over(const CampaignFile& other) {
     if (!failures) throw failures.error();
     Statement add_failure(database, insert_failure());
     for (const FailureRow& failure : *failures) {
-      bind(add_failure, failure);
-      add_failure.run();
+      insert(add_failure, failure);
     }
     const auto shrunk = other.shrunk();
     if (!shrunk) throw shrunk.error();
-    if (!shrunk->empty()) database.execute(make_shrunk());
+    if (!shrunk->empty()) database.exec(make_shrunk());
     for (const ShrunkRow& one : *shrunk) {
       Statement add(database, insert_shrunk("OR IGNORE"));
-      bind(add, one);
-      add.run();
+      insert(add, one);
     }
     if (other.head().planned > open_->head.planned) {
       open_->head.planned = other.head().planned;
@@ -234,7 +231,7 @@ CampaignResult<std::uint64_t> CampaignFile::count_runs() const {
 CampaignResult<void> CampaignFile::each_run(const std::function<void(const RunRow&)>& visit) const {
   return guarded([&] {
     Statement rows(open_->database, select_runs());
-    while (rows.step()) visit(run_in(rows));
+    while (rows.executeStep()) visit(run_in(rows));
   });
 }
 
@@ -242,7 +239,7 @@ CampaignResult<void> CampaignFile::each_index(
     const std::function<void(std::uint64_t)>& visit) const {
   return guarded([&] {
     Statement rows(open_->database, "SELECT idx FROM run ORDER BY idx");
-    while (rows.step()) visit(static_cast<std::uint64_t>(rows.integer(0)));
+    while (rows.executeStep()) visit(static_cast<std::uint64_t>(rows.getColumn(0).getInt64()));
   });
 }
 
@@ -250,7 +247,7 @@ CampaignResult<std::vector<FailureRow>> CampaignFile::failures() const {
   return guarded([&] {
     std::vector<FailureRow> failures;
     Statement rows(open_->database, select_failures());
-    while (rows.step()) failures.push_back(failure_in(rows));
+    while (rows.executeStep()) failures.push_back(failure_in(rows));
     return failures;
   });
 }
@@ -260,7 +257,7 @@ CampaignResult<std::vector<ShrunkRow>> CampaignFile::shrunk() const {
     std::vector<ShrunkRow> shrunk;
     if (!has_shrunk(open_->database)) return shrunk;
     Statement rows(open_->database, select_shrunk());
-    while (rows.step()) shrunk.push_back(shrunk_in(rows));
+    while (rows.executeStep()) shrunk.push_back(shrunk_in(rows));
     return shrunk;
   });
 }

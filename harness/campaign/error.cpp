@@ -1,8 +1,8 @@
 #include "harness/campaign/error.hpp"
 
+#include <SQLiteCpp/Exception.h>
 #include <fmt/core.h>
-
-#include "harness/campaign/sqlite.hpp"
+#include <sqlite3.h>
 
 namespace lockstep {
 namespace {
@@ -15,8 +15,8 @@ CampaignError no_room(const std::string& cause) {
 
 }  // namespace
 
-CampaignError told(const SqliteFailure& failure) {
-  switch (failure.code()) {
+CampaignError told(const SQLite::Exception& failure) {
+  switch (failure.getErrorCode()) {
     case SQLITE_FULL: return no_room("the disk is full");
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
@@ -32,7 +32,7 @@ CampaignError told(const SqliteFailure& failure) {
               fmt::format("the campaign file cannot be opened: {}", failure.what()),
               "check that its directory exists and is writable"};
     case SQLITE_IOERR:
-      if (failure.extended_code() == SQLITE_IOERR_WRITE) {
+      if (failure.getExtendedErrorCode() == SQLITE_IOERR_WRITE) {
         return no_room("a disk error, quota or file size limit stopped the write");
       }
       return {CampaignError::Kind::unusable,

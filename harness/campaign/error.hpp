@@ -4,9 +4,11 @@
 #include <string>
 #include <tl/expected.hpp>
 
-namespace lockstep {
+namespace SQLite {
+class Exception;
+}
 
-class SqliteFailure;
+namespace lockstep {
 
 struct CampaignError {
   enum class Kind {
@@ -25,6 +27,6 @@ template <class T>
 using CampaignResult = tl::expected<T, CampaignError>;
 
 /// What SQLite refused, in words that say how to go on.
-CampaignError told(const SqliteFailure& failure);
+CampaignError told(const SQLite::Exception& failure);
 
 }  // namespace lockstep

@@ -1,5 +1,6 @@
 #include "harness/campaign/tables.hpp"
 
+#include <SQLiteCpp/VariadicBind.h>
 #include <fmt/core.h>
 
 #include <charconv>
@@ -50,54 +51,62 @@ std::uint64_t from_text(const std::string& text, int base) {
   return number;
 }
 
+/// SQLite has only signed integers, so a large seed is stored as a negative one.
+std::int64_t as_signed(std::uint64_t number) {
+  return static_cast<std::int64_t>(number);
+}
+
+/// Executes a statement with these parameters.
+template <class... Values>
+void execute_with(Statement& statement, const Values&... values) {
+  statement.tryReset();  // It would only report the previous execution's error again.
+  SQLite::bind(statement, values...);
+  statement.exec();
+}
+
 void write_head(const Database& database, const CampaignHead& head) {
   put(database, "build", head.build);
   put(database, "settings", head.settings);
   put(database, "first_seed", std::to_string(head.first_seed));
   put(database, "planned", std::to_string(head.planned));
-  for (std::size_t place = 0; place < head.properties.size(); ++place) {
-    Statement(database, "INSERT INTO property (place, name) VALUES (?, ?)")
-        .bind(1, static_cast<std::int64_t>(place))
-        .bind(2, head.properties[place])
-        .run();
-  }
+  Statement add(database, "INSERT INTO property (place, name) VALUES (?, ?)");
+  for (std::size_t place = 0; place < head.properties.size(); ++place)
+    execute_with(add, as_signed(place), head.properties[place]);
 }
 
 }  // namespace
 
 void make(Database& database, const CampaignHead& head) {
-  Transaction transaction(database);
-  database.execute(schema);
-  database.execute(fmt::format("PRAGMA application_id = {}", application_id).c_str());
-  database.execute(fmt::format("PRAGMA user_version = {}", schema_version).c_str());
+  SQLite::Transaction transaction(database, SQLite::TransactionBehavior::IMMEDIATE);
+  database.exec(schema);
+  database.exec(fmt::format("PRAGMA application_id = {}", application_id));
+  database.exec(fmt::format("PRAGMA user_version = {}", schema_version));
   write_head(database, head);
   transaction.commit();
 }
 
 std::int64_t asked(const Database& database, const char* sql) {
   Statement statement(database, sql);
-  return statement.step() ? statement.integer(0) : 0;
+  return statement.executeStep() ? statement.getColumn(0).getInt64() : 0;
 }
 
-void put(const Database& database, std::string_view name, std::string_view value) {
-  Statement(database, "INSERT OR REPLACE INTO campaign (name, value) VALUES (?, ?)")
-      .bind(1, name)
-      .bind(2, value)
-      .run();
+void put(const Database& database, const std::string& name, const std::string& value) {
+  Statement set(database, "INSERT OR REPLACE INTO campaign (name, value) VALUES (?, ?)");
+  execute_with(set, name, value);
 }
 
 CampaignHead read_head(const Database& database) {
   CampaignHead head;
   Statement values(database, "SELECT name, value FROM campaign");
-  while (values.step()) {
-    const std::string name = values.text(0);
-    if (name == "build") head.build = values.text(1);
-    if (name == "settings") head.settings = values.text(1);
-    if (name == "first_seed") head.first_seed = from_text(values.text(1), 10);
-    if (name == "planned") head.planned = from_text(values.text(1), 10);
+  while (values.executeStep()) {
+    const std::string name = values.getColumn(0).getString();
+    if (name == "build") head.build = values.getColumn(1).getString();
+    if (name == "settings") head.settings = values.getColumn(1).getString();
+    if (name == "first_seed") head.first_seed = from_text(values.getColumn(1).getString(), 10);
+    if (name == "planned") head.planned = from_text(values.getColumn(1).getString(), 10);
   }
   Statement properties(database, "SELECT name FROM property ORDER BY place");
-  while (properties.step()) head.properties.push_back(properties.text(0));
+  while (properties.executeStep()) head.properties.push_back(properties.getColumn(0).getString());
   return head;
 }
 
@@ -112,53 +121,47 @@ std::string select_failures() {
       failure_columns);
 }
 
-void bind(Statement& statement, const RunRow& run) {
-  statement.bind(1, static_cast<std::int64_t>(run.index));
-  statement.bind(2, static_cast<std::int64_t>(run.seed));
-  statement.bind(3, hex(run.digest)).bind(4, run.verdicts).bind(5, run.tried);
-  statement.bind(6, run.overlapped ? 1 : 0).bind(7, static_cast<std::int64_t>(run.holds));
-  statement.bind(8, static_cast<std::int64_t>(run.events));
-  statement.bind(9, static_cast<std::int64_t>(run.messages)).bind(10, run.simulated.count());
-  run.failure.empty() ? statement.bind_null(11) : statement.bind(11, run.failure);
-  run.pattern.empty() ? statement.bind_null(12) : statement.bind(12, run.pattern);
+void insert(Statement& statement, const RunRow& run) {
+  execute_with(statement, as_signed(run.index), as_signed(run.seed), hex(run.digest), run.verdicts,
+               run.tried, run.overlapped ? 1 : 0, as_signed(run.holds), as_signed(run.events),
+               as_signed(run.messages), run.simulated.count(), run.failure, run.pattern);
 }
 
 RunRow run_in(const Statement& row) {
   RunRow run;
-  run.index = static_cast<std::uint64_t>(row.integer(0));
-  run.seed = static_cast<std::uint64_t>(row.integer(1));
-  run.digest = from_text(row.text(2), 16);
-  run.verdicts = row.text(3);
-  run.tried = row.text(4);
-  run.overlapped = row.integer(5) != 0;
-  run.holds = static_cast<std::uint64_t>(row.integer(6));
-  run.events = static_cast<std::uint64_t>(row.integer(7));
-  run.messages = static_cast<std::uint64_t>(row.integer(8));
-  run.simulated = Duration(row.integer(9));
-  run.failure = row.text(10);
-  run.pattern = row.text(11);
+  run.index = static_cast<std::uint64_t>(row.getColumn(0).getInt64());
+  run.seed = static_cast<std::uint64_t>(row.getColumn(1).getInt64());
+  run.digest = from_text(row.getColumn(2).getString(), 16);
+  run.verdicts = row.getColumn(3).getString();
+  run.tried = row.getColumn(4).getString();
+  run.overlapped = row.getColumn(5).getInt64() != 0;
+  run.holds = static_cast<std::uint64_t>(row.getColumn(6).getInt64());
+  run.events = static_cast<std::uint64_t>(row.getColumn(7).getInt64());
+  run.messages = static_cast<std::uint64_t>(row.getColumn(8).getInt64());
+  run.simulated = Duration(row.getColumn(9).getInt64());
+  run.failure = row.getColumn(10).getString();
+  run.pattern = row.getColumn(11).getString();
   return run;
 }
 
-void bind(Statement& statement, const FailureRow& failure) {
-  statement.bind(1, failure.pattern).bind(2, failure.property).bind(3, failure.promised ? 1 : 0);
-  statement.bind(4, static_cast<std::int64_t>(failure.index));
-  statement.bind(5, static_cast<std::int64_t>(failure.seed)).bind(6, failure.clients);
-  statement.bind(7, failure.faults).bind(8, failure.duration.count()).bind(9, failure.scenario);
+void insert(Statement& statement, const FailureRow& failure) {
+  execute_with(statement, failure.pattern, failure.property, failure.promised ? 1 : 0,
+               as_signed(failure.index), as_signed(failure.seed), failure.clients, failure.faults,
+               failure.duration.count(), failure.scenario);
 }
 
 FailureRow failure_in(const Statement& row) {
   FailureRow failure;
-  failure.pattern = row.text(0);
-  failure.property = row.text(1);
-  failure.promised = row.integer(2) != 0;
-  failure.index = static_cast<std::uint64_t>(row.integer(3));
-  failure.seed = static_cast<std::uint64_t>(row.integer(4));
-  failure.clients = row.integer(5);
-  failure.faults = row.integer(6);
-  failure.duration = Duration(row.integer(7));
-  failure.scenario = row.text(8);
-  failure.runs = static_cast<std::uint64_t>(row.integer(9));
+  failure.pattern = row.getColumn(0).getString();
+  failure.property = row.getColumn(1).getString();
+  failure.promised = row.getColumn(2).getInt64() != 0;
+  failure.index = static_cast<std::uint64_t>(row.getColumn(3).getInt64());
+  failure.seed = static_cast<std::uint64_t>(row.getColumn(4).getInt64());
+  failure.clients = row.getColumn(5).getInt64();
+  failure.faults = row.getColumn(6).getInt64();
+  failure.duration = Duration(row.getColumn(7).getInt64());
+  failure.scenario = row.getColumn(8).getString();
+  failure.runs = static_cast<std::uint64_t>(row.getColumn(9).getInt64());
   return failure;
 }
 
@@ -174,14 +177,15 @@ std::string insert_failure() {
 }
 
 std::string insert_run(std::string_view how) {
-  return fmt::format("INSERT {} INTO run ({}) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", how,
-                     run_columns);
+  return fmt::format(
+      "INSERT {} INTO run ({}) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''), nullif(?, ''))",
+      how, run_columns);
 }
 
 std::optional<RunRow> find_run(const Database& database, std::uint64_t index) {
   Statement found(database, fmt::format("SELECT {} FROM run WHERE idx = ?", run_columns));
-  found.bind(1, static_cast<std::int64_t>(index));
-  if (!found.step()) return std::nullopt;
+  found.bind(1, as_signed(index));
+  if (!found.executeStep()) return std::nullopt;
   return run_in(found);
 }
 
@@ -205,21 +209,20 @@ std::string select_shrunk() {
   return fmt::format("SELECT {} FROM shrunk ORDER BY pattern, idx", shrunk_columns);
 }
 
-void bind(Statement& statement, const ShrunkRow& shrunk) {
-  statement.bind(1, shrunk.pattern).bind(2, static_cast<std::int64_t>(shrunk.index));
-  statement.bind(3, shrunk.clients).bind(4, shrunk.faults).bind(5, shrunk.duration.count());
-  statement.bind(6, shrunk.minimal ? 1 : 0).bind(7, shrunk.scenario);
+void insert(Statement& statement, const ShrunkRow& shrunk) {
+  execute_with(statement, shrunk.pattern, as_signed(shrunk.index), shrunk.clients, shrunk.faults,
+               shrunk.duration.count(), shrunk.minimal ? 1 : 0, shrunk.scenario);
 }
 
 ShrunkRow shrunk_in(const Statement& row) {
   ShrunkRow shrunk;
-  shrunk.pattern = row.text(0);
-  shrunk.index = static_cast<std::uint64_t>(row.integer(1));
-  shrunk.clients = row.integer(2);
-  shrunk.faults = row.integer(3);
-  shrunk.duration = Duration(row.integer(4));
-  shrunk.minimal = row.integer(5) != 0;
-  shrunk.scenario = row.text(6);
+  shrunk.pattern = row.getColumn(0).getString();
+  shrunk.index = static_cast<std::uint64_t>(row.getColumn(1).getInt64());
+  shrunk.clients = row.getColumn(2).getInt64();
+  shrunk.faults = row.getColumn(3).getInt64();
+  shrunk.duration = Duration(row.getColumn(4).getInt64());
+  shrunk.minimal = row.getColumn(5).getInt64() != 0;
+  shrunk.scenario = row.getColumn(6).getString();
   return shrunk;
 }
 

@@ -1,15 +1,19 @@
 #pragma once
 // The tables of a campaign's file, and how rows go in and come out.
 
+#include <SQLiteCpp/SQLiteCpp.h>
+
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "harness/campaign/rows.hpp"
-#include "harness/campaign/sqlite.hpp"
 
 namespace lockstep::campaign_tables {
+
+using SQLite::Database;
+using SQLite::Statement;
 
 constexpr std::int64_t application_id = 0x4c4b5354;  // "LKST"
 constexpr std::int64_t schema_version = 2;
@@ -21,17 +25,17 @@ void make(Database& database, const CampaignHead& head);
 std::int64_t asked(const Database& database, const char* sql);
 
 /// One of the values that the head is made of.
-void put(const Database& database, std::string_view name, std::string_view value);
+void put(const Database& database, const std::string& name, const std::string& value);
 CampaignHead read_head(const Database& database);
 
-/// Statements whose parameters bind() fills, or whose rows run_in() and failure_in() read.
+/// Statements whose parameters insert() fills, or whose rows run_in() and failure_in() read.
 std::string insert_run(std::string_view how);  // "", "OR IGNORE"
 std::string insert_failure();                  // keeps the smaller one
 std::string select_runs();
 std::string select_failures();
 
-void bind(Statement& statement, const RunRow& run);
-void bind(Statement& statement, const FailureRow& failure);
+void insert(Statement& statement, const RunRow& run);
+void insert(Statement& statement, const FailureRow& failure);
 RunRow run_in(const Statement& row);
 FailureRow failure_in(const Statement& row);
 std::optional<RunRow> find_run(const Database& database, std::uint64_t index);
@@ -41,7 +45,7 @@ const char* make_shrunk();
 bool has_shrunk(const Database& database);
 std::string insert_shrunk(std::string_view how);
 std::string select_shrunk();
-void bind(Statement& statement, const ShrunkRow& shrunk);
+void insert(Statement& statement, const ShrunkRow& shrunk);
 ShrunkRow shrunk_in(const Statement& row);
 
 }  // namespace lockstep::campaign_tables

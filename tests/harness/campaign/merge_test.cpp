@@ -1,6 +1,7 @@
 // Merging is a union: the order of files, their grouping and their doubles make no difference.
 #include "harness/campaign/merge.hpp"
 
+#include <SQLiteCpp/SQLiteCpp.h>
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -9,7 +10,6 @@
 #include <fstream>
 
 #include "harness/campaign/missing.hpp"
-#include "harness/campaign/sqlite.hpp"
 #include "tests/harness/campaign/folder.hpp"
 
 namespace lockstep {
@@ -65,7 +65,8 @@ TEST(Merge, ContinuesInTheEmptyDatabaseThatAKilledMergeLeaves) {
   const CampaignFolder folder;
   const std::string part = made(folder.path("part"), up_to(5));
   const std::string out = folder.path("out");
-  Database(out, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE).execute("PRAGMA journal_mode = WAL");
+  SQLite::Database(out, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE)
+      .exec("PRAGMA journal_mode = WAL");
   ASSERT_GT(std::filesystem::file_size(out), 0U);
   ASSERT_TRUE(merge_campaigns(out, {out, part}));  // a shell pattern matches the output too
   EXPECT_EQ(content_of(out), content_of(part));
@@ -75,8 +76,8 @@ TEST(Merge, DoesNotOverwriteAFileThatSqliteConsidersEmpty) {
   const CampaignFolder folder;
   const std::string part = made(folder.path("part"), up_to(5));
   std::ofstream(folder.path("byte")) << "7";
-  Database(folder.path("other"), SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)
-      .execute("PRAGMA user_version = 7");
+  SQLite::Database(folder.path("other"), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE)
+      .exec("PRAGMA user_version = 7");
   EXPECT_FALSE(merge_campaigns(folder.path("byte"), {part}));
   EXPECT_EQ(std::filesystem::file_size(folder.path("byte")), 1U);
   EXPECT_FALSE(merge_campaigns(folder.path("other"), {part}));
