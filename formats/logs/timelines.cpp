@@ -165,7 +165,7 @@ void Timelines::resolve(LogEvents& log, std::optional<bool> chosen_day_first) {
   if (const std::vector<Format*> used = used_formats(); !used.empty()) {
     const Format& first = *used.front();
     const Duration offset =
-        first.zone == nullptr ? Duration() : first.zone->offset_of(range_of(first).first);
+        first.zone == nullptr ? Duration() : first.zone->offset_of(range_of(first).first, false);
     log.report.utc_offset_minutes =
         first.utc_offset_minutes.value_or(static_cast<int>(offset / std::chrono::minutes(1)));
   }

@@ -32,6 +32,13 @@ TEST(Gzip, UnpacksWhatWasPacked) {
   EXPECT_EQ(gunzip(packed(text), plenty).value(), text);
 }
 
+TEST(Gzip, PacksWithoutATimeSoThatPagesAreReproducible) {
+  for (const std::string text : {"", "some text"}) {
+    EXPECT_EQ(gunzip(gzipped(text), plenty).value(), text);
+    EXPECT_EQ(gzipped(text).substr(4, 4), std::string(4, '\0'));
+  }
+}
+
 TEST(Gzip, ReadsOneMemberAfterTheOther) {
   EXPECT_EQ(gunzip(packed("one ") + packed("two"), plenty).value(), "one two");
 }
@@ -40,6 +47,8 @@ TEST(Gzip, RefusesWhatIsCutDamagedOrTooMuch) {
   GoldenMessages messages;
   const std::string whole = packed("a history of some length, a history of some length");
   messages.add(gunzip(whole.substr(0, whole.size() - 9), plenty).error().text);
+  for (std::size_t size = 2; size < whole.size(); ++size)
+    EXPECT_FALSE(gunzip(whole.substr(0, size), plenty)) << size;
   std::string damaged = whole;
   damaged[whole.size() / 2] = static_cast<char>(damaged[whole.size() / 2] ^ 0x55);
   EXPECT_FALSE(gunzip(damaged, plenty));
