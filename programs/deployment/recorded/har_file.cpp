@@ -1,6 +1,7 @@
 #include "programs/deployment/recorded/har_file.hpp"
 
 #include <fmt/format.h>
+#include <libpsl.h>
 
 #include <map>
 #include <ranges>
@@ -96,11 +97,11 @@ bool is_local(const std::string& origin) {
          host.ends_with(".localhost");
 }
 
-/// "example.com" for api.example.com.
+/// "example.co.uk" for api.example.co.uk.
 std::string site_of(const std::string& origin) {
-  const std::string host = "." + host_of(origin);
-  const std::size_t last = host.rfind('.');
-  return is_local(origin) || last == 0 ? "" : host.substr(host.rfind('.', last - 1));
+  const std::string host = host_of(origin);
+  const char* const site = psl_registrable_domain(psl_builtin(), host.c_str());
+  return is_local(origin) || site == nullptr ? "" : site;
 }
 
 /// A CDN may get more requests than the application, and a browser may begin with one.

@@ -63,6 +63,14 @@ TEST(HarRequests, StaticFilesAndUnansweredRequestsAreSentAndOtherOriginsAreNoted
   EXPECT_THAT(visit_of(entries, "http://x").error().advice, HasSubstr("https://api.shop.example"));
 }
 
+TEST(HarRequests, ATrackerUnderTheSamePublicSuffixIsAnotherSite) {
+  const Visit visit = *visit_of({har_entry("GET", "https://www.shop.co.uk/"),
+                                 har_entry("POST", "https://api.shop.co.uk/orders"),
+                                 har_entry("POST", "https://tracker.co.uk/a"),
+                                 har_entry("POST", "https://tracker.co.uk/b")});
+  EXPECT_EQ(visit.origin, "https://api.shop.co.uk");
+}
+
 TEST(HarRequests, AStaticFileIsSentOnceUnlessItsAnswerChanges) {
   const auto get = [](const char* path, int status) {
     return har_entry("GET", std::string("http://a") + path, "image/png", status);
