@@ -26,7 +26,7 @@ lockstep_unity_group(tests/checker order_cycle_test recorded_test properties/rea
   properties/wait_cycle_test)
 lockstep_unity_group(tests/formats xml_events_test history/csv_test history/parts_test
   import/event_gaps_test import/recording_test logs/clock_skew_bounds_test logs/check_events_test
-  syntax/flat_object_test syntax/placed_json_test text/blank_lines_test text/decoding_test
+  syntax/placed_json_test text/blank_lines_test text/decoding_test
   text/gzip_test text/shell_word_test text/unicode_test time/timestamp_test)
 lockstep_unity_group(tests/formats history/detect_test logs/line_pattern_test)
 lockstep_unity_group(tests/formats history/edn_test logs/lock_words_test)

@@ -1,15 +1,15 @@
 #pragma once
 // Reads operations from JSON objects. Accepts aliases of field names, and validates the values.
 
+#include <array>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "formats/history/file.hpp"
 #include "formats/history/op_field.hpp"
-#include "formats/syntax/flat_object.hpp"
 #include "formats/syntax/json_objects.hpp"
+#include "formats/syntax/placed_json.hpp"
 
 namespace lockstep {
 
@@ -22,23 +22,24 @@ class JsonOpReader {
   void keep_names() { text_.keep_names(); }
 
  private:
-  /// The field names of the last flat object, and the index of each field that is known. An object
-  /// with the same names needs no lookup of aliases.
-  struct Layout {
-    std::vector<std::string> names{};
-    std::vector<std::pair<NamedField, std::size_t>> fields{};
+  struct KnownField {
+    NamedField named;
+    std::size_t position = 0;  // among the object's fields
   };
 
-  /// Two fast paths that read `flat_`. If one fails, `read` tries the next path.
-  bool read_canonical(Op& op) const;
-  std::optional<Op> read_with_layout(ProcessNames& processes);
+  /// The meaning of the last object's fields. An object with the same names needs no lookup.
+  struct Layout {
+    std::vector<std::string> names{};
+    std::array<std::optional<KnownField>, 10> known{};  // indexed by OpField
+  };
 
-  /// The general path, which also reports errors. Updates `layout_` if `flat_` holds the object.
-  FileResult<Op> read_general(const PlacedText& object, HistoryFile& file, ProcessNames& processes);
+  static FileResult<Layout> layout_of(const PlacedText& source, const PlacedJson& object,
+                                      HistoryFile& file);
+  FileResult<void> read_field(NamedField named, const std::string& name, const PlacedJson& value,
+                              Op& op, ProcessNames& processes);
 
   OpFieldParser text_;
-  Layout layout_;
-  std::vector<FlatField> flat_;
+  std::optional<Layout> layout_;
 };
 
 /// True for the header of a history that Lockstep wrote. Fails if it has another schema version.

@@ -1,7 +1,6 @@
 #include "formats/syntax/lenient_json.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace lockstep {
@@ -60,32 +59,17 @@ class JsonRepairer {
   }
 
   void word() {
-    constexpr auto words =
-        std::to_array<std::pair<std::string_view, std::string_view>>({{"NaN", "null"},
-                                                                      {"nan", "null"},
-                                                                      {"Infinity", "null"},
-                                                                      {"-Infinity", "null"},
-                                                                      {"inf", "null"},
-                                                                      {"-inf", "null"},
-                                                                      {"None", "null"},
-                                                                      {"nil", "null"},
-                                                                      {"undefined", "null"},
-                                                                      {"True", "true"},
-                                                                      {"False", "false"},
-                                                                      {"true", "true"},
-                                                                      {"false", "false"},
-                                                                      {"null", "null"}});
     const std::size_t begin = at_;
     while (at_ < text_.size() && in_word(text_[at_])) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
-    const auto* known = std::find_if(words.begin(), words.end(),
-                                     [&](const auto& one) { return one.first == word; });
     const std::size_t next = text_.find_first_not_of(blanks, at_);
     const bool name = next != std::string_view::npos && text_[next] == ':';
     if (name) {
       (out_ += '"').append(word) += '"';
+    } else if (word == "None" || word == "nil" || word == "undefined") {
+      out_ += "null";
     } else {
-      out_ += known == words.end() ? word : known->second;
+      out_ += word == "True" ? "true" : word == "False" ? "false" : word;
     }
   }
 
@@ -98,6 +82,15 @@ class JsonRepairer {
 
 std::string lenient_json(std::string_view text) {
   return JsonRepairer(text).repair();
+}
+
+FileResult<PlacedJson> read_lenient_json(std::string_view text, Place begin) {
+  FileResult<PlacedJson> strict = read_placed_json(text, begin);
+  if (strict) return strict;
+  FileResult<PlacedJson> repaired = read_placed_json(lenient_json(text), begin);
+  if (!repaired) return strict;
+  for (auto& field : repaired->fields) field.second.at = begin;
+  return repaired;
 }
 
 }  // namespace lockstep

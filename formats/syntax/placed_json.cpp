@@ -1,181 +1,164 @@
 #include "formats/syntax/placed_json.hpp"
 
 #include <fmt/core.h>
+#include <simdjson.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-#include <optional>
+#include <charconv>
+#include <cmath>
+
+#include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {
 namespace {
 
-using nlohmann::json;
-
-constexpr std::size_t deepest = 64;
-
-/// Reads characters and tells how many were read.
-class Counted {
- public:
-  using iterator_category = std::input_iterator_tag;
-  using value_type = char;
-  using difference_type = std::ptrdiff_t;
-  using pointer = const char*;
-  using reference = const char&;
-
-  Counted(const char* at, std::size_t* read) : at_(at), read_(read) {}
-  const char& operator*() const { return *at_; }
-  Counted& operator++() {
-    ++at_;
-    ++*read_;
-    return *this;
-  }
-  friend bool operator==(const Counted& a, const Counted& b) { return a.at_ == b.at_; }
-
- private:
-  const char* at_;
-  std::size_t* read_;
-};
-
-/// Builds the tree from what the parser of nlohmann/json meets (its SAX interface).
-class Builder {
- public:
-  Builder(std::string_view text, const std::size_t& read) : text_(text), read_(read) {}
-
-  bool null() { return put({PlacedJson::Kind::null, word()}); }
-  bool boolean(bool value) {
-    PlacedJson node{PlacedJson::Kind::flag, word()};
-    node.flag = value;
-    return put(std::move(node));
-  }
-  bool number_integer(std::int64_t value) {
-    PlacedJson node{PlacedJson::Kind::whole, word()};
-    node.whole = value;
-    return put(std::move(node));
-  }
-  bool number_unsigned(std::uint64_t value) {
-    if (value > static_cast<std::uint64_t>(INT64_MAX))
-      return fail(word(), "this number is too large");
-    return number_integer(static_cast<std::int64_t>(value));
-  }
-  bool number_float(double, const std::string& digits) {
-    PlacedJson node{PlacedJson::Kind::fraction, word()};
-    node.text = digits;
-    return put(std::move(node));
-  }
-  bool string(std::string& value) {
-    PlacedJson node{PlacedJson::Kind::text, quoted()};
-    node.text = value;
-    return put(std::move(node));
-  }
-  bool binary(json::binary_t&) { return false; }
-  bool start_object(std::size_t) { return open(PlacedJson::Kind::table); }
-  bool end_object() { return close(); }
-  bool start_array(std::size_t) { return open(PlacedJson::Kind::list); }
-  bool end_array() { return close(); }
-  bool key(std::string& name) {
-    if (open_.back().node.find(name) != nullptr) {
-      return fail(quoted(), fmt::format("duplicate key \"{}\"", name));
-    }
-    open_.back().key = name;
-    return true;
-  }
-  bool parse_error(std::size_t position, const std::string&, const json::exception&) {
-    return fail(place(position == 0 ? 0 : position - 1), "this is not valid JSON");
-  }
-
-  FileResult<PlacedJson> result() {
-    if (error_) return misread(*error_);
-    return std::move(root_);
-  }
-
- private:
-  struct Level {
-    PlacedJson node;
-    std::string key{};
+/// Reads a number, a flag or null. simdjson's own functions refuse integers beyond 64 bits, such as
+/// trace IDs.
+bool read_json_word(std::string_view word, PlacedJson& into) {
+  const auto is_read_into = [&](auto& number) {
+    const auto [end, error] = std::from_chars(word.begin(), word.end(), number);
+    return error == std::errc() && end == word.end();
   };
-
-  Place place(std::size_t offset) const {
-    offset = std::min(offset, text_.size());
-    const std::string_view before = text_.substr(0, offset);
-    const auto lines = static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n'));
-    const std::size_t start = lines == 0 ? 0 : before.rfind('\n') + 1;
-    return {lines + 1, offset - start + 1, offset};
-  }
-
-  /// Where the string begins that was just read.
-  Place quoted() const {
-    std::size_t at = read_ - 1;  // its closing quote
-    while (at > 0) {
-      --at;
-      std::size_t slashes = 0;
-      while (slashes < at && text_[at - 1 - slashes] == '\\') ++slashes;
-      if (text_[at] == '"' && slashes % 2 == 0) break;
-    }
-    return place(at);
-  }
-
-  /// Where the number or the word begins that was just read; of a number, one more was read.
-  Place word() const {
-    const auto part = [&](std::size_t at) {
-      return std::string_view("+-.0123456789abcdefghijklmnopqrstuvwxyzE").find(text_[at]) !=
-             std::string_view::npos;
-    };
-    std::size_t at = std::min(read_, text_.size());
-    while (at > 0 && !part(at - 1)) --at;
-    while (at > 0 && part(at - 1)) --at;
-    return place(at);
-  }
-
-  bool put(PlacedJson node) {
-    if (open_.empty()) {
-      root_ = std::move(node);
-      return true;
-    }
-    Level& level = open_.back();
-    if (level.node.kind == PlacedJson::Kind::list) {
-      level.node.items.push_back(std::move(node));
-    } else {
-      level.node.fields.emplace_back(level.key, std::move(node));
-    }
-    return true;
-  }
-  bool open(PlacedJson::Kind kind) {
-    const Place at = place(read_ - 1);
-    if (open_.size() >= deepest) return fail(at, "this value is nested too deeply");
-    open_.push_back({PlacedJson{kind, at}});
-    return true;
-  }
-  bool close() {
-    PlacedJson node = std::move(open_.back().node);
-    open_.pop_back();
-    return put(std::move(node));
-  }
-  bool fail(Place at, std::string what) {
-    if (!error_) error_ = FileError{at, std::move(what)};
+  if (word == "null") return true;
+  if (word == "true" || word == "false") {
+    into.kind = PlacedJson::Kind::flag;
+  } else if (is_read_into(into.whole)) {
+    into.kind = PlacedJson::Kind::whole;
+    into.number = static_cast<double>(into.whole);
+  } else if (!is_read_into(into.number)) {
     return false;
+  } else if (!std::isfinite(into.number)) {
+    return true;
+  } else {
+    into.kind = PlacedJson::Kind::fraction;
+  }
+  if (into.kind != PlacedJson::Kind::fraction || word.find_first_of(".eE") == word.npos) {
+    into.text = word;
+    return true;
+  }
+  into.text = fmt::format("{}", into.number);  // 1.50 and 15e-1 are the same value
+  if (into.text.find_first_of(".e") == std::string::npos) into.text += ".0";
+  return true;
+}
+
+/// Copies what simdjson reads from `text` into a tree. Each function returns false after an error.
+class JsonTreeBuilder {
+ public:
+  JsonTreeBuilder(std::string_view text, Place begin)
+      : text_(text), place_(begin), next_break_(text.find('\n')) {}
+
+  /// `at` must not be before the previous call's.
+  Place place_of(const char* at) {
+    const auto offset = static_cast<std::size_t>(at - text_.data());
+    place_.byte += offset - offset_;
+    place_.column += offset - offset_;
+    for (; next_break_ < offset; next_break_ = text_.find('\n', next_break_ + 1)) {
+      ++place_.line;
+      place_.column = offset - next_break_;
+    }
+    offset_ = offset;
+    return place_;
+  }
+
+  bool read(simdjson::ondemand::value value, PlacedJson& into, int depth) {
+    constexpr int deepest = 256;
+    const std::string_view token = value.raw_json_token();
+    if (token.empty() || token.data() >= text_.end()) return false;
+    into.at = place_of(token.data());
+    if (depth > deepest) return true;
+    if (token.front() == '{') return read_table(value, into, depth + 1);
+    if (token.front() == '[') return read_list(value, into, depth + 1);
+    if (token.front() != '"')
+      return read_json_word(token.substr(0, token.find_last_not_of(" \t\r\n") + 1), into);
+    std::string_view text;
+    if (value.get(text) != simdjson::SUCCESS) return false;
+    into.kind = PlacedJson::Kind::text;
+    into.text = text;
+    return true;
+  }
+
+ private:
+  bool read_table(simdjson::ondemand::value value, PlacedJson& into, int depth) {
+    constexpr std::size_t usual_fields = 6;
+    into.kind = PlacedJson::Kind::table;
+    if (depth == 1) into.fields.reserve(usual_fields);
+    for (auto field : value.get_object()) {
+      std::string_view name;
+      simdjson::ondemand::value inner;
+      if (field.unescaped_key().get(name) != simdjson::SUCCESS ||
+          field.value().get(inner) != simdjson::SUCCESS)
+        return false;
+      if (!read(inner, into.fields.emplace_back(name, PlacedJson()).second, depth)) return false;
+    }
+    return true;
+  }
+
+  bool read_list(simdjson::ondemand::value value, PlacedJson& into, int depth) {
+    into.kind = PlacedJson::Kind::list;
+    for (auto item : value.get_array()) {
+      simdjson::ondemand::value inner;
+      if (item.get(inner) != simdjson::SUCCESS || !read(inner, into.items.emplace_back(), depth))
+        return false;
+    }
+    return true;
   }
 
   std::string_view text_;
-  const std::size_t& read_;
-  std::vector<Level> open_;
-  PlacedJson root_;
-  std::optional<FileError> error_{};
+  std::size_t offset_ = 0;
+  Place place_;  // of `offset_`
+  std::size_t next_break_;
 };
 
 }  // namespace
 
 const PlacedJson* PlacedJson::find(std::string_view name) const {
-  for (const auto& [field, value] : fields) {
-    if (field == name) return &value;
-  }
-  return nullptr;
+  const auto last = std::find_if(fields.rbegin(), fields.rend(),
+                                 [&](const auto& field) { return field.first == name; });
+  return last == fields.rend() ? nullptr : &last->second;
 }
 
-FileResult<PlacedJson> read_placed_json(std::string_view text) {
-  std::size_t read = 0;
-  Builder builder(text, read);
-  json::sax_parse(Counted(text.data(), &read), Counted(text.data() + text.size(), &read), &builder);
-  return builder.result();
+const PlacedJson& PlacedJson::operator[](std::string_view name) const {
+  static const PlacedJson missing;
+  const PlacedJson* const found = find(name);
+  return found == nullptr ? missing : *found;
+}
+
+std::map<std::string_view, const PlacedJson*> PlacedJson::members() const {
+  std::map<std::string_view, const PlacedJson*> sorted;
+  for (const auto& [name, value] : fields) sorted[name] = &value;
+  return sorted;
+}
+
+std::string PlacedJson::canonical() const {
+  if (kind == Kind::null) return "null";
+  if (kind == Kind::text) return json_quoted(text);
+  if (kind != Kind::list && kind != Kind::table) return text;
+  std::string parts;
+  for (const PlacedJson& item : items) parts += item.canonical() + ",";
+  for (const auto& [name, value] : members())
+    parts += fmt::format("{}:{},", json_quoted(name), value->canonical());
+  if (!parts.empty()) parts.pop_back();
+  return kind == Kind::list ? "[" + parts + "]" : "{" + parts + "}";
+}
+
+FileResult<PlacedJson> read_placed_json(std::string_view text, Place begin) {
+  thread_local simdjson::ondemand::parser parser;
+  thread_local std::string padded;
+  padded.assign(text).append(simdjson::SIMDJSON_PADDING, ' ');
+  JsonTreeBuilder builder({padded.data(), text.size()}, begin);
+  const char* const last = padded.data() + std::max<std::size_t>(text.size(), 1) - 1;
+  const char* stop = last;
+  simdjson::ondemand::document document;
+  simdjson::ondemand::value value;
+  if (parser.iterate(padded.data(), text.size(), padded.size()).get(document) ==
+          simdjson::SUCCESS &&
+      document.get_value().get(value) == simdjson::SUCCESS) {
+    PlacedJson root;
+    const bool is_read = builder.read(value, root, 0);
+    const bool has_rest = document.current_location().get(stop) == simdjson::SUCCESS;
+    if (is_read && !has_rest) return root;
+  }
+  return misread(builder.place_of(std::min(stop, last)), "this is not valid JSON");
 }
 
 }  // namespace lockstep

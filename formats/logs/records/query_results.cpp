@@ -2,18 +2,21 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 #include <string>
 
 #include "formats/logs/records/json_record.hpp"
-#include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/json_objects.hpp"
+#include "formats/syntax/placed_json.hpp"
 
 namespace lockstep {
 namespace {
 
 std::optional<PlacedText> next_object(JsonObjects& objects) {
   return objects.next().value_or(std::nullopt);
+}
+
+PlacedJson json_or_null(const PlacedText& object) {
+  return read_placed_json(object.text, object.at).value_or(PlacedJson());
 }
 
 void emit_entry(const PlacedText& object, const EntryCallback& on_entry) {
@@ -28,21 +31,14 @@ void read_hits(JsonObjects& hits, const EntryCallback& on_entry) {
 
 /// Loki: {"data": {"result": [{"stream": LABELS, "values": [["NANOSECONDS", "LINE"], ...]}, ...]}}
 void read_streams(JsonObjects& streams, const EntryCallback& on_entry) {
-  while (std::optional<PlacedText> rest = next_object(streams)) {
-    nlohmann::json stream = nlohmann::json::parse(without_deep_json(rest->text), nullptr, false);
-    if (!stream.is_object() || !stream["values"].is_array()) continue;
-    nlohmann::json entry = nlohmann::json::object();
-    for (const auto& label : stream["stream"].items()) {
-      if (label.value().is_string()) entry[label.key()] = label.value();
-    }
-    for (const nlohmann::json& value : stream["values"]) {
-      if (!value.is_array() || value.size() < 2 || !value[0].is_string() || !value[1].is_string())
-        continue;
-      const std::size_t at = std::min(rest->text.find(value[0].dump(), 1), rest->text.size());
-      rest = PlacedText{rest->text.substr(at), rest->of(at)};
-      entry["timestamp"] = value[0];
-      entry["message"] = value[1];
-      emit_entry({entry.dump(), rest->at}, on_entry);
+  while (const std::optional<PlacedText> object = next_object(streams)) {
+    const PlacedJson stream = json_or_null(*object);
+    for (const PlacedJson& value : stream["values"].items) {
+      if (value.items.size() < 2) continue;
+      PlacedJson entry{.kind = PlacedJson::Kind::table, .fields = stream["stream"].fields};
+      entry.fields.emplace_back("timestamp", value.items[0]);
+      entry.fields.emplace_back("message", value.items[1]);
+      emit_entry({entry.canonical(), value.items[0].at}, on_entry);
     }
   }
 }
@@ -51,17 +47,16 @@ void read_streams(JsonObjects& streams, const EntryCallback& on_entry) {
 void read_results(JsonObjects& cells, const EntryCallback& on_entry) {
   for (std::optional<PlacedText> cell = next_object(cells); cell;) {
     const Place at = cell->at;
-    nlohmann::json entry = nlohmann::json::object();
+    PlacedJson entry{.kind = PlacedJson::Kind::table};
     for (bool same_row = true; cell && same_row;) {
-      nlohmann::json one = nlohmann::json::parse(without_deep_json(cell->text), nullptr, false);
-      const bool whole = one.is_object() && one["field"].is_string() && one["value"].is_string();
+      const PlacedJson one = json_or_null(*cell);
       // "@log" is the log group, not a message.
-      if (whole && one["field"] != "@log") entry[one["field"].get<std::string>()] = one["value"];
+      if (one["field"].text != "@log") entry.fields.emplace_back(one["field"].text, one["value"]);
       const char* end = &cell->text.back();
       cell = next_object(cells);
       same_row = cell && std::count(end, &cell->text.front(), ']') == 0;
     }
-    emit_entry({entry.dump(), at}, on_entry);
+    emit_entry({entry.canonical(), at}, on_entry);
   }
 }
 

@@ -2,18 +2,15 @@
 // the output of its exporters, and Jaeger JSON. A span such as "acquire lock" covers a call. A span
 // that is named after the lock alone, or after the protected work, covers the hold.
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "formats/logs/heuristics/lock_words.hpp"
 #include "formats/logs/log_kinds.hpp"
 #include "formats/logs/records/record_fields.hpp"
-#include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/json_objects.hpp"
+#include "formats/syntax/placed_json.hpp"
 
 namespace lockstep {
 namespace {
-
-using nlohmann::json;
 
 struct Span {
   LogRecord record;
@@ -22,65 +19,58 @@ struct Span {
   bool failed = false;
 };
 
-std::string text_of(const json& value) {
-  if (value.is_string()) return value.get<std::string>();
-  if (value.is_object() && !value.empty()) return text_of(value.front());  // {"stringValue":"x"}
-  return value.is_null() ? std::string() : value.dump();
+std::string text_of(const PlacedJson& value) {
+  if (!value.fields.empty()) return text_of(value.fields.front().second);  // {"stringValue":"x"}
+  return value.kind == PlacedJson::Kind::list ? value.canonical() : value.text;
 }
 
-std::int64_t time_of(const json& span, std::initializer_list<const char*> names) {
+bool is_json_number(const PlacedJson& value) {
+  return value.kind == PlacedJson::Kind::whole || value.kind == PlacedJson::Kind::fraction;
+}
+
+/// The first of these fields that the object has, or else null.
+const PlacedJson* first_field(const PlacedJson& object, std::initializer_list<const char*> names) {
+  const auto* name = std::ranges::find_if(names, [&](auto one) { return object.find(one); });
+  return name == names.end() ? nullptr : object.find(*name);
+}
+
+std::int64_t time_of(const PlacedJson& span, std::initializer_list<const char*> names) {
   for (const char* name : names) {
-    if (!span.contains(name)) continue;
-    const std::string text = text_of(span[name]);
-    if (const std::optional<Timestamp> time = parse_timestamp(text)) return time->ns;
+    if (const std::optional<Timestamp> time = parse_timestamp(text_of(span[name]))) return time->ns;
   }
   return 0;
 }
 
 /// Accepts [{"key":"lock","value":{...}}], as in OTLP and Jaeger, and {"lock":"orders"}.
-void take_attributes(const json& attributes, RecordFields& fields) {
-  if (attributes.is_object()) {
-    for (const auto& item : attributes.items()) fields.take(item.key(), text_of(item.value()));
-    return;
-  }
-  if (!attributes.is_array()) return;
-  for (const json& one : attributes) {
-    if (!one.is_object() || !one.contains("key") || !one.contains("value")) continue;
+void take_attributes(const PlacedJson& attributes, RecordFields& fields) {
+  for (const auto& [name, value] : attributes.members()) fields.take(name, text_of(*value));
+  for (const PlacedJson& one : attributes.items)
     fields.take(text_of(one["key"]), text_of(one["value"]));
-  }
 }
 
 class SpanReader {
  public:
   /// Searches the containers of spans recursively. Spans inherit the attributes of the enclosing
   /// resource.
-  void walk(const json& value, const json& resource_context, Place at, int depth = 0) {
+  void walk(const PlacedJson& value, const PlacedJson& resource_context, Place at, int depth = 0) {
     if (depth > 12) return;
-    if (value.is_array()) {
-      for (const json& item : value) walk(item, resource_context, at, depth + 1);
-      return;
-    }
-    if (!value.is_object()) return;
+    for (const PlacedJson& item : value.items) walk(item, resource_context, at, depth + 1);
     if (is_span(value)) {
       add(value, resource_context, at);
       return;
     }
-    const json& resource = value.contains("resource")    ? value["resource"]
-                           : value.contains("processes") ? value["processes"]
-                                                         : resource_context;
-    for (const char* inside :
+    const PlacedJson* const resource = first_field(value, {"resource", "processes"});
+    for (const char* name :
          {"resourceSpans", "scopeSpans", "instrumentationLibrarySpans", "data", "spans"}) {
-      if (value.contains(inside)) walk(value[inside], resource, at, depth + 1);
+      if (const PlacedJson* inside = value.find(name))
+        walk(*inside, resource != nullptr ? *resource : resource_context, at, depth + 1);
     }
   }
 
-  static bool is_span(const json& value) {
-    const bool named = value.contains("name") || value.contains("operationName");
-    const bool timed = value.contains("startTimeUnixNano") || value.contains("start_time") ||
-                       value.contains("startTime") || value.contains("timestamp");
-    const bool ends = value.contains("endTimeUnixNano") || value.contains("end_time") ||
-                      value.contains("duration") || value.contains("endTime");
-    return named && timed && ends;
+  static bool is_span(const PlacedJson& value) {
+    return first_field(value, {"name", "operationName"}) &&
+           first_field(value, {"startTimeUnixNano", "start_time", "startTime", "timestamp"}) &&
+           first_field(value, {"endTimeUnixNano", "end_time", "duration", "endTime"});
   }
 
   LockLog log() {
@@ -116,34 +106,25 @@ class SpanReader {
   }
 
  private:
-  void add(const json& value, const json& resource_context, Place at) {
+  void add(const PlacedJson& value, const PlacedJson& resource_context, Place at) {
     Span span;
     RecordFields fields;
-    for (const json* part : {&resource_context, &value}) {
-      for (const char* name : {"attributes", "tags"}) {
-        if (part->is_object() && part->contains(name)) take_attributes((*part)[name], fields);
-      }
+    for (const PlacedJson* part : {&resource_context, &value}) {
+      for (const char* name : {"attributes", "tags"}) take_attributes((*part)[name], fields);
     }
-    if (resource_context.is_object() && value.contains("processID")) {  // Jaeger's process table
-      const auto process = resource_context.find(text_of(value["processID"]));
-      if (process != resource_context.end() && process->is_object() && process->contains("tags")) {
-        take_attributes((*process)["tags"], fields);
-      }
-    }
-    if (value.contains("resource") && value["resource"].is_object() &&
-        value["resource"].contains("attributes")) {
-      take_attributes(value["resource"]["attributes"], fields);
-    }
+    // Jaeger has a table of processes.
+    take_attributes(resource_context[text_of(value["processID"])]["tags"], fields);
+    take_attributes(value["resource"]["attributes"], fields);
     span.record = std::move(fields.record());
-    const std::string outcome = std::exchange(
-        span.record.text, text_of(value.value("name", value.value("operationName", json()))));
+    const std::string outcome =
+        std::exchange(span.record.text, text_of(*first_field(value, {"name", "operationName"})));
     span.record.at = at;
     span.from = time_of(value, {"startTimeUnixNano", "start_time", "startTime", "timestamp"});
     span.to = time_of(value, {"endTimeUnixNano", "end_time", "endTime"});
-    if (span.to == 0 && value.contains("duration") && value["duration"].is_number()) {
-      span.to = span.from + static_cast<std::int64_t>(value["duration"].get<double>() * 1000);
+    if (span.to == 0 && is_json_number(value["duration"])) {
+      span.to = span.from + static_cast<std::int64_t>(value["duration"].number * 1000);
     }
-    const std::string status = value.contains("status") ? value["status"].dump() : "";
+    const std::string status = value["status"].canonical();
     span.failed = status.find("ERROR") != std::string::npos ||
                   status.find("\"code\":2") != std::string::npos ||
                   outcome.find("not acquired") != std::string::npos ||
@@ -170,7 +151,7 @@ LockLog read_trace_spans(std::string_view text) {
   while (true) {
     const std::optional<PlacedText> object = objects.next().value_or(std::nullopt);
     if (!object) break;
-    reader.walk(json::parse(without_deep_json(object->text), nullptr, false), json(), object->at);
+    if (const auto json = read_placed_json(object->text)) reader.walk(*json, {}, object->at);
   }
   return reader.log();
 }

@@ -3,20 +3,17 @@
 //   (etcd.io/docs/latest/dev-guide/api_concurrency_reference_v3);
 // - a single key whose value is the owner.
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
-#include "formats/syntax/json_depth.hpp"
+#include "formats/syntax/placed_json.hpp"
 #include "formats/syntax/text_lines.hpp"
 #include "formats/text/base64.hpp"
 #include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {
-
-using nlohmann::json;
 
 /// Finds the slash before the client's lease ID in "locks/orders/694d77aa9e38260f", or returns
 /// npos.
@@ -75,22 +72,16 @@ class EtcdReader {
 /// Reads a line of `etcdctl watch -w json`:
 /// {"Header":{...},"Events":[{"type":1,"kv":{"key":"bG9jaw==",...}}]}
 void read_json_events(std::string_view text, Place at, EtcdReader& reader) {
-  const json parsed = json::parse(without_deep_json(text), nullptr, false);
-  if (!parsed.is_object()) return;
+  const PlacedJson parsed = read_placed_json(text).value_or(PlacedJson());
   for (const char* name : {"Events", "events"}) {
-    if (!parsed.contains(name) || !parsed[name].is_array()) continue;
-    for (const json& event : parsed[name]) {
-      if (!event.is_object() || !event.contains("kv") || !event["kv"].is_object()) continue;
-      const json& kv = event["kv"];
-      const auto text_of = [&](const char* field) {
-        return kv.contains(field) && kv[field].is_string()
-                   ? from_base64(kv[field].get<std::string>())
-                   : std::string();
-      };
-      const json type = event.value("type", json());
-      const bool deleted = type == 1 || type == "DELETE";
-      deleted ? reader.erase(text_of("key"), {.at = at})
-              : reader.put(text_of("key"), text_of("value"), {.at = at});
+    for (const PlacedJson& event : parsed[name].items) {
+      if (event["kv"].kind != PlacedJson::Kind::table) continue;
+      const std::string key = from_base64(event["kv"]["key"].text);
+      if (event["type"].text == "1" || event["type"].text == "DELETE") {
+        reader.erase(key, {.at = at});
+      } else {
+        reader.put(key, from_base64(event["kv"]["value"].text), {.at = at});
+      }
     }
   }
 }

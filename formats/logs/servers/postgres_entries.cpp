@@ -48,16 +48,11 @@ bool read_csvlog(std::string_view log, Entries& entries) {
 bool read_jsonlog(const PlacedText& line, Entries& entries) {
   if (!line.text.starts_with("{\"timestamp\"")) return false;
   const FileResult<PlacedJson> object = read_placed_json(line.text);
-  const PlacedJson* pid = object ? object->find("pid") : nullptr;
-  if (pid == nullptr) return false;
-  const auto text = [&](std::string_view name) {
-    const PlacedJson* field = object->find(name);
-    return field == nullptr ? std::string_view() : std::string_view(field->text);
-  };
-  const std::string process = std::to_string(pid->whole);
+  if (!object || object->find("pid") == nullptr) return false;
+  const auto text = [&](std::string_view name) { return std::string_view((*object)[name].text); };
   add_fields(entries,
-             {text("timestamp"), process, text("dbname"), text("error_severity"), text("message"),
-              text("detail")},
+             {text("timestamp"), text("pid"), text("dbname"), text("error_severity"),
+              text("message"), text("detail")},
              line.at);
   return true;
 }
