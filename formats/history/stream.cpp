@@ -110,7 +110,7 @@ FileResult<void> HistoryStream::begin() {
 
 FileResult<void> HistoryStream::take(std::size_t size, bool over) {
   std::string text = rest_.substr(0, size);
-  if (const std::string_view page = detect_code_page(text); !page.empty() && page != "CP1252") {
+  if (!detect_code_page(text).empty()) {
     return misread(Place{line_ + 1, 1, byte_}, "--follow does not support this code page",
                    "write UTF-8, or remove --follow");
   }

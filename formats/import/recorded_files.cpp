@@ -18,6 +18,7 @@
 #include "formats/syntax/json_objects.hpp"
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/decoding.hpp"
+#include "formats/text/gzip.hpp"
 
 namespace lockstep {
 namespace {
@@ -69,6 +70,12 @@ bool has_one_line(std::string_view content) {
          content.find_first_not_of(" \t\r\n,;", first) == std::string_view::npos;
 }
 
+bool is_in_guessed_encoding(const std::string& path) {
+  std::error_code absent;  // a pipe cannot be read again
+  const std::string bytes = fs::is_regular_file(path, absent) ? read_file(path).value_or("") : "";
+  return !is_gzip(bytes) && has_legacy_encoding(bytes);
+}
+
 class FilesReader {
  public:
   explicit FilesReader(const ImportOptions& options) : options_(options) {}
@@ -89,7 +96,14 @@ class FilesReader {
     }
     add_rotated();
     if (!histories_.empty() || has_logs_) return merge();
-    if (!quiet_.empty()) return unreadable(std::move(quiet_.front().first), quiet_.front().second);
+    if (!quiet_.empty()) {
+      auto& [source, error] = quiet_.front();
+      if (options_.code_page.empty() && is_in_guessed_encoding(source.path)) {
+        error.advice = "the file is not UTF-8, so name its encoding with --encoding" +
+                       (error.advice.empty() ? "" : ", or " + error.advice);
+      }
+      return unreadable(std::move(source), error);
+    }
     if (empty_.empty()) return unreadable({paths.front()}, no_lock_error());
     SourceFile& first = empty_.front().first;
     const FileError error = detect_history(first.content).error();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
 
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/code_pages.hpp"
@@ -12,43 +11,18 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view utf8_bom = "\xEF\xBB\xBF";
-
-enum class ByteOrder : std::uint8_t { none, little, big };
-
-/// Detects UTF-16 by its byte order mark, or by the zero in every other byte of Latin text.
-ByteOrder utf16_order(std::string_view bytes) {
-  if (bytes.starts_with("\xFF\xFE")) return ByteOrder::little;
-  if (bytes.starts_with("\xFE\xFF")) return ByteOrder::big;
+/// UTF-16 is recognized by its byte order mark, or by the zero in every other byte of Latin text,
+/// which uchardet takes for ASCII. Returns an empty name for other encodings.
+std::string unicode_encoding(std::string_view bytes) {
+  if (bytes.starts_with("\xEF\xBB\xBF")) return "UTF-8";
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) return "UTF-16";
   const std::string_view head = bytes.substr(0, 256);
   std::array<std::size_t, 2> zeros{};
   for (std::size_t i = 0; i < head.size(); ++i) zeros[i % 2] += head[i] == '\0' ? 1 : 0;
   const std::size_t most = head.size() / 2;
-  if (most < 4) return ByteOrder::none;
-  if (zeros[0] == 0 && zeros[1] * 4 > most * 3) return ByteOrder::little;
-  if (zeros[1] == 0 && zeros[0] * 4 > most * 3) return ByteOrder::big;
-  return ByteOrder::none;
-}
-
-std::string from_utf16(std::string_view bytes, ByteOrder order) {
-  const auto unit = [&](std::size_t i) {
-    const auto first = static_cast<unsigned char>(bytes[i]);
-    const auto second = static_cast<unsigned char>(bytes[i + 1]);
-    return static_cast<std::uint32_t>(order == ByteOrder::little ? second << 8 | first
-                                                                 : first << 8 | second);
-  };
-  std::string text;
-  text.reserve(bytes.size() / 2);
-  for (std::size_t i = 0; i + 1 < bytes.size(); i += 2) {
-    std::uint32_t point = unit(i);
-    const bool high = point >= 0xD800 && point < 0xDC00 && i + 3 < bytes.size();
-    if (high && unit(i + 2) >= 0xDC00 && unit(i + 2) < 0xE000) {
-      point = 0x10000 + ((point - 0xD800) << 10) + (unit(i += 2) - 0xDC00);
-    }
-    if (point == 0xFEFF) continue;  // the byte order mark
-    append_code_point(text, point >= 0xD800 && point < 0xE000 ? 0xFFFD : point);
-  }
-  return text;
+  if (most < 4 || (zeros[0] > 0 && zeros[1] > 0) || (zeros[0] + zeros[1]) * 4 <= most * 3)
+    return {};
+  return zeros[0] == 0 ? "UTF-16LE" : "UTF-16BE";
 }
 
 /// Binary files have control characters near their start. Text has only whitespace and escapes.
@@ -76,13 +50,20 @@ void remove_color_codes(std::string& text) {
 }
 
 /// Replaces special spaces, and the full-width digits, letters and colon of Chinese and Japanese
-/// editors, with ASCII. Removes invisible characters.
+/// editors, with ASCII. Removes invisible characters, such as a byte order mark. Reads invalid
+/// bytes as Windows-1252, because a log can mix that with UTF-8.
 void fold_lookalikes(std::string& text) {
   std::string folded;
   folded.reserve(text.size());
   for (std::string_view rest = text; !rest.empty();) {
     if (static_cast<unsigned char>(rest.front()) < 0x80) {
       folded += rest.front();
+      rest.remove_prefix(1);
+      continue;
+    }
+    // pop_code_point reads an invalid byte as Latin-1, which differs only below 0xA0.
+    if (static_cast<unsigned char>(rest.front()) < 0xA0) {
+      folded += from_code_page(rest.substr(0, 1), "CP1252").value_or("?");
       rest.remove_prefix(1);
       continue;
     }
@@ -120,7 +101,6 @@ std::string normalize_line(std::string_view line) {
   if (std::any_of(text.begin(), text.end(), [](char c) { return c > ' '; })) {
     std::erase(text, '\0');  // a crash during a write can leave NUL bytes in a log
   }
-  if (valid_utf8(text) != text) text = from_windows_1252(text);
   fold_lookalikes(text);
   if (has_combining_marks(text)) text = compose_accents(text);
   remove_color_codes(text);
@@ -158,16 +138,10 @@ std::optional<std::string> normalize_lines(std::string_view text) {
 }
 
 std::optional<std::string> decode_text(std::string_view bytes, const std::string& code_page) {
+  std::string encoding = unicode_encoding(bytes);
+  if (encoding.empty()) encoding = code_page.empty() ? detect_code_page(bytes) : code_page;
   std::optional<std::string> text;
-  if (const ByteOrder order = utf16_order(bytes); order != ByteOrder::none) {
-    text = from_utf16(bytes, order);
-  } else if (bytes.starts_with(utf8_bom)) {
-    text = std::string(bytes.substr(utf8_bom.size()));
-  } else if (const std::string_view likely =
-                 code_page.empty() && !is_ascii(bytes) ? detect_code_page(bytes) : code_page;
-             !likely.empty() && likely != "CP1252") {
-    text = from_code_page(bytes, std::string(likely));
-  }
+  if (!encoding.empty() && encoding != "UTF-8") text = from_code_page(bytes, encoding);
   const auto current = [&] { return text ? std::string_view(*text) : bytes; };
   if (std::optional<std::string> plain = normalize_lines(current())) text = std::move(plain);
   if (current().find('\n') == std::string_view::npos &&
@@ -180,6 +154,10 @@ std::optional<std::string> decode_text(std::string_view bytes, const std::string
     erase_code_fence(*text);
   }
   return text;
+}
+
+bool has_legacy_encoding(std::string_view bytes) {
+  return unicode_encoding(bytes).empty() && valid_utf8(bytes) != bytes;
 }
 
 bool starts_like_log(std::string_view text) {

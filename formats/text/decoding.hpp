@@ -13,6 +13,9 @@ namespace lockstep {
 /// errors refer to the returned text.
 std::optional<std::string> decode_text(std::string_view bytes, const std::string& code_page = {});
 
+/// True if the text is neither UTF-8 nor UTF-16, so that `decode_text` has to guess.
+bool has_legacy_encoding(std::string_view bytes);
+
 /// Normalizes complete lines from the middle of a file whose start needed no decoding. Returns
 /// nothing if they need no change.
 std::optional<std::string> normalize_lines(std::string_view text);

@@ -14,8 +14,7 @@ void stream(std::string_view bytes) {
   const std::string_view text = bytes.substr(1);
   const std::string plain = decode_text(text).value_or(std::string(text));  // where places are
   // The whole may tell a code page that no piece tells: then letters, and so columns, are others.
-  const std::string_view page = detect_code_page(text);
-  const bool alike = page.empty() || page == "CP1252";
+  const bool alike = detect_code_page(text).empty();
   const auto goes_on = [&](const FileResult<void>& read) {
     return alike ? read_or_told(read, plain) : read.has_value();
   };

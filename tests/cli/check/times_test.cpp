@@ -159,5 +159,16 @@ TEST_F(CheckTimes, TheWordOptionDefinesUnknownKeywords) {
                     lockstep_with({"check", log, "--encoding", "klingon"}).err);
 }
 
+TEST_F(CheckTimes, ALogThatIsTooShortToShowItsEncodingAsksForIt) {
+  const std::string log = file("gbk.log",
+                               "2026-12-04 10:15:02 [a] \xBC\xD3\xCB\xF8 orders\n"
+                               "2026-12-04 10:15:03 [b] \xBC\xD3\xCB\xF8 orders\n"
+                               "2026-12-04 10:15:04 [a] \xBD\xE2\xCB\xF8 orders\n");
+  EXPECT_THAT(lockstep_with({"check", log}).err, testing::HasSubstr("--encoding"));
+  const Ran named = lockstep_with({"check", log, "--encoding", "GBK", "--message", "take: 加锁",
+                                   "--message", "release: 解锁"});
+  EXPECT_EQ(named.code, ExitCode::violation) << named.err;
+}
+
 }  // namespace
 }  // namespace lockstep

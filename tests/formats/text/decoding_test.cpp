@@ -1,6 +1,7 @@
 #include "formats/text/decoding.hpp"
 
 #include <gtest/gtest.h>
+#include <iconv.h>
 
 namespace lockstep {
 namespace {
@@ -13,6 +14,57 @@ std::string utf16(std::string_view text, bool little, bool mark) {
     bytes += little ? '\0' : c;
   }
   return bytes;
+}
+
+/// Two lines of a log, as a program with this encoding writes them.
+std::string log_with(const std::string& words, const char* encoding = "UTF-8") {
+  std::string text = "10:15:02 web-1 " + words + " C:\\locks\n10:15:03 web-2 " + words + "\n";
+  std::string bytes(4 * text.size(), '\0');
+  char* from = text.data();
+  char* to = bytes.data();
+  std::size_t left = text.size();
+  std::size_t room = bytes.size();
+  const iconv_t converter = ::iconv_open(encoding, "UTF-8");
+  EXPECT_EQ(::iconv(converter, &from, &left, &to, &room), 0u) << encoding;
+  ::iconv_close(converter);
+  return bytes.substr(0, bytes.size() - room);
+}
+
+TEST(Decoding, DetectsTheEncodingOfAShortLog) {
+  for (const auto& [words, encoding] :
+       {std::pair("блокировка получена", "CP1251"), std::pair("блокировка получена", "KOI8-R"),
+        std::pair("блокировка получена", "CP866"), std::pair("ロックを取得しました", "CP932"),
+        std::pair("ロックを取得しました", "EUC-JP"), std::pair("获取锁成功", "GBK"),
+        std::pair("取得鎖成功", "BIG5"), std::pair("잠금을 획득했습니다", "CP949"),
+        std::pair("blokada założona, błąd", "CP1250"), std::pair("kilit alındı, işlem başladı", "CP1254"),
+        std::pair("блокировка 😀", "UTF-16"), std::pair("захват", "UTF-16BE")})
+    EXPECT_EQ(decode_text(log_with(words, encoding)), log_with(words)) << encoding;
+}
+
+TEST(Decoding, OneAccentedNameIsWindows1252) {
+  for (const char* name : {"José", "João", "Peña", "Zoë", "Søren", "già", "5µs", "l’ordre"})
+    EXPECT_EQ(decode_text(log_with(name, "CP1252")), log_with(name));
+}
+
+TEST(Decoding, ANamedEncodingWinsOverDetection) {
+  EXPECT_EQ(decode_text("\xBB\xF1\xB3\xCC\n", "GBK"), "获程\n");
+  EXPECT_EQ(decode_text("\xBB\xF1\xB3\xCC\n", "CP1252"), "»ñ³Ì\n");
+}
+
+TEST(Decoding, DetectsAnEncodingThatShowsOnlyLateInTheFile) {
+  const std::string ascii(200'000, '\n');
+  EXPECT_TRUE(decode_text(ascii + log_with("блокировка получена", "CP1251")) ==
+              ascii + log_with("блокировка получена"));
+}
+
+TEST(Decoding, ANameIsTheSameInALogThatMixesUtf8AndWindows1252) {
+  EXPECT_EQ(decode_text(log_with("André", "CP1252") + "André\n"), log_with("André") + "André\n");
+}
+
+TEST(Decoding, AHalfCharacterDoesNotChangeTheRestOfTheFile) {
+  EXPECT_EQ(decode_text("захват \xD0\nзахват\n"), "захват Ð\nзахват\n");
+  EXPECT_EQ(decode_text(utf16("a", true, true) + "\x3D\xD8" + utf16("bc", true, false)),
+            "a\uFFFDbc");
 }
 
 TEST(Decoding, NormalizedUtf8IsUnchanged) {

@@ -26,15 +26,5 @@ TEST(Unicode, FoldingIgnoresCaseAndAccents) {
   EXPECT_EQ(fold_word("プロセス 잠금"), "プロセス잠금");
 }
 
-TEST(Unicode, DetectsLegacyEncodings) {
-  EXPECT_EQ(decode_text("\xD2\xE8\xE3\xE8 \xD1\xE5\xE3\xE0\xEB\xE0\n"), "Тиги Сегала\n");
-  EXPECT_EQ(decode_text("\xC2\xCC\xCF\xCB\xC9\xD2\xCF\xD7\xCB\xC1 \xD0\xCF\xCC\xD5\xDE\xC5\xCE\xC1 "
-                        "\xC4\xCC\xD1 \xDA\xC1\xCB\xC1\xDA\xC1 \xD3\xC5\xD2\xD7\xC5\xD2\xCF\xCD\n"),
-            "блокировка получена для заказа сервером\n");
-  EXPECT_EQ(decode_text("\x83\x8D\x83\x62\x83\x4E\n"), "ロック\n");
-  EXPECT_EQ(decode_text("\xBB\xF1\xB3\xCC\n"), "获程\n");
-  EXPECT_EQ(decode_text("\xBB\xF1\xB3\xCC\n", "CP1252"), "»ñ³Ì\n");
-}
-
 }  // namespace
 }  // namespace lockstep
