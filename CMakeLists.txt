@@ -173,7 +173,7 @@ lockstep_fingerprint(sources_digest.hpp.in ${LOCKSTEP_GENERATED}/sources_digest.
   ${deciding_sources})
 # `lockstep libraries --resume` keeps a row only if these sources are unchanged too.
 file(GLOB_RECURSE testing_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-  engine/*.[ch]pp cli/assess/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
+  engine/*.[ch]pp cli/libraries/*.[ch]pp data/services/*.toml)
 lockstep_fingerprint(testing_digest.hpp.in ${LOCKSTEP_GENERATED}/testing_digest.hpp
   ${testing_sources})
 target_sources(lockstep_engine PRIVATE

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checker/violation.hpp"
+#include "engine/libraries/library_jobs.hpp"
 #include "harness/assess/status/stale_holders.hpp"
 
 namespace lockstep {
@@ -35,10 +36,6 @@ std::set<reports::LossNotice> notices_in(const Record& record) {
       notices.insert(loss_notification(record, hold));
   }
   return notices;
-}
-
-bool ends_program(FaultId fault) {
-  return fault == FaultId::client_crash || fault == FaultId::sigterm;
 }
 
 bool is_bug_of_server(std::string_view id) {
@@ -101,27 +98,6 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   worst.cell.seed = test.report.seed;
   worst.cell.runs = worst.cell.result == LibraryResult::absent ? 0 : 1;
   return worst;
-}
-
-void excuse_stuck_lock(TestReport& report) {
-  constexpr std::string_view stuck = "deadlock";
-  for (const auto& [fault, result] : report.results) {
-    if (result && result->id == stuck && !ends_program(fault)) return;
-  }
-  const auto excuse = [&](auto& failure) {
-    if (failure.id != stuck) return;
-    failure.id = name_of(FaultId::client_crash);
-    failure.kind = FindingKind::risk;
-  };
-  for (Finding& finding : report.findings) {
-    if (finding.id == stuck)
-      finding.diagnosis.fix = {.text = "The library does not claim to free it, so you must."};
-    excuse(finding);
-  }
-  for (auto& [summary, failure] : report.failures) excuse(failure);
-  for (auto& [fault, result] : report.results) {
-    if (result) excuse(*result);
-  }
 }
 
 reports::LossNotice earliest_notice(const FinishedTest& test) {

@@ -15,10 +15,6 @@ struct TestedCell {
 /// The cell is `absent` if the test planned nothing for the column.
 TestedCell cell_of(const FaultColumn& column, const FinishedTest& test);
 
-/// Turns the bug into a risk if a crash is all that leaves the lock stuck. Use it for a library
-/// that does not claim to free such a lock.
-void excuse_stuck_lock(TestReport& report);
-
 /// The earliest notice that a stale holder got in the test's runs.
 reports::LossNotice earliest_notice(const FinishedTest& test);
 

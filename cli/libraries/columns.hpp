@@ -21,6 +21,8 @@ struct FaultColumn {
   bool is_failover() const { return code == "failover"; }
 };
 
+using FaultColumns = std::vector<const FaultColumn*>;
+
 const std::vector<FaultColumn>& fault_columns();
 /// Accepts a column's code, its name, or the name of a fault that it shows. Otherwise returns null.
 const FaultColumn* find_fault_column(std::string_view word);

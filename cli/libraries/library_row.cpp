@@ -34,17 +34,25 @@ std::string LibraryTester::command_for(const Library& library, const FaultColumn
   return fmt::format("{} --seed {} --runs 1", command, seed);
 }
 
-FinishedTest LibraryTester::run(TestJob job, const Library& library, const FaultColumns& columns) {
-  job.workers = static_cast<unsigned>(request_.workers);
-  job.command = command_for(library, columns, job.options.base.seed);
-  if (end_ != Clock::time_point::max()) job.budget = end_ - Clock::now();
+void LibraryTester::run_tests(const Library& library, bool is_failover,
+                              const std::function<void(FinishedTest)>& on_test) {
+  if (is_over() || std::ranges::count(columns_, is_failover, &FaultColumn::is_failover) == 0)
+    return;
+  LibraryJob job{
+      .is_failover = is_failover,
+      .has_all_faults = columns_.size() == fault_columns().size(),
+      .first_seed = request_.seed,
+      .seeds = request_.runs,
+      .workers = static_cast<unsigned>(request_.workers),
+      .end = end_,
+      .command = [&](std::uint64_t seed) { return command_for(library, columns_, seed); }};
+  for (const FaultColumn* column : columns_) {
+    for (const FaultType& fault : fault_table) {
+      if (!column->is_failover() && column->shows(fault.id)) job.faults.insert(fault.id);
+    }
+  }
   TerminalObserver observer(context_.terminal);
-  FinishedTest finished = run_test(job, observer);
-  finished.report.can_accept_risks = false;
-  if (library.lifetime == deployment::Lifetime::nothing) excuse_stuck_lock(finished.report);
-  // A test with findings stops its search before the end of its budget.
-  was_interrupted_ |= finished.was_interrupted || finished.search.was_stopped;
-  return finished;
+  was_interrupted_ |= !test_library(library, job, observer, on_test);
 }
 
 void LibraryTester::add_cells(const Library& library, const FinishedTest& test, bool is_failover,
@@ -70,16 +78,12 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
   // The failover is the shorter test, so a budget that ends early has covered more faults.
   for (const bool is_failover : {true, false}) {
     std::optional<FinishedTest> worst;
-    for (std::uint64_t i = 0; i < request_.runs && !is_over(); ++i) {
-      std::optional<TestJob> job =
-          (is_failover ? failover_job : server_job)(library, columns_, request_.seed + i);
-      if (!job) break;
-      FinishedTest finished = run(std::move(*job), library, columns_);
+    run_tests(library, is_failover, [&](FinishedTest finished) {
       add_cells(library, finished, is_failover, row);
       add_to_summary(finished, row);
       if (!worst || status_of(finished.report) < status_of(worst->report))
         worst = std::move(finished);
-    }
+    });
     if (!worst) continue;
     const TestReport of_library = without_bugs_of_servers(worst->report);
     reports::LibraryTest& test = *row.tests.insert(
@@ -98,14 +102,14 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
 }
 
 std::optional<ExitCode> LibraryTester::print_test(const Library& library) {
-  std::optional<TestJob> job = server_job(library, columns_, request_.seed);
-  if (!job) job = failover_job(library, columns_, request_.seed);
-  if (!job) return std::nullopt;
-  const FinishedTest finished = run(std::move(*job), library, columns_);
-  // A PASS would be about the runs without faults alone.
-  if (cell_of(*columns_.front(), finished).cell.runs == 0) return std::nullopt;
-  context_.terminal.out << test_output(finished, "", context_);
-  return exit_code_of(finished);
+  std::optional<ExitCode> code;
+  run_tests(library, columns_.front()->is_failover(), [&](const FinishedTest& finished) {
+    // A PASS would be about the runs without faults alone.
+    if (cell_of(*columns_.front(), finished).cell.runs == 0) return;
+    context_.terminal.out << test_output(finished, "", context_);
+    code = exit_code_of(finished);
+  });
+  return code;
 }
 
 }  // namespace lockstep

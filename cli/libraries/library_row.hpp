@@ -1,14 +1,14 @@
 #pragma once
-// Tests one published lock library, and fills its row of the table.
+// Fills the row of one published lock library with the results of its tests.
 
 #include <chrono>
 #include <string>
 #include <vector>
 
-#include "cli/libraries/library_jobs.hpp"
+#include "cli/libraries/columns.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/verbs.hpp"
-#include "engine/test/test_runner.hpp"
+#include "engine/libraries/library_jobs.hpp"
 
 namespace lockstep {
 
@@ -31,7 +31,9 @@ class LibraryTester {
   std::vector<OutputFile>& files() { return files_; }
 
  private:
-  FinishedTest run(TestJob job, const deployment::Library& library, const FaultColumns& columns);
+  /// Does nothing if no column needs that test.
+  void run_tests(const deployment::Library& library, bool is_failover,
+                 const std::function<void(FinishedTest)>& on_test);
   void add_cells(const deployment::Library& library, const FinishedTest& test, bool is_failover,
                  reports::LibraryRow& row);
   std::string command_for(const deployment::Library& library, const FaultColumns& columns,

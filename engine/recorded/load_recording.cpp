@@ -162,7 +162,7 @@ Duration time_for_two_turns(const RecordedRequests& requests, const Deployment& 
 
 }  // namespace
 
-std::optional<UnreadableFile> unreadable_recording_of(const TestJob& job) {
+std::optional<UnreadableRecording> unreadable_recording_of(const TestJob& job) {
   const Scenario& base = job.options.base;
   if (!runs_deployment(base) || job.has_only_saved_runs) return std::nullopt;
   const auto loaded = deployment::deployment_of(base);
@@ -171,12 +171,12 @@ std::optional<UnreadableFile> unreadable_recording_of(const TestJob& job) {
     if (!load.source || !load.source->error || base.programs.recorded) continue;
     const std::filesystem::path file =
         std::filesystem::path((*loaded)->directory) / load.source->har;
-    return UnreadableFile{std::filesystem::proximate(file), *load.source->error};
+    return UnreadableRecording{std::filesystem::proximate(file), *load.source->error};
   }
   if ((*loaded)->openapi.empty()) return std::nullopt;
   const auto operations = deployment::read_openapi((*loaded)->openapi);
   if (!operations)
-    return UnreadableFile{std::filesystem::proximate((*loaded)->openapi), operations.error()};
+    return UnreadableRecording{std::filesystem::proximate((*loaded)->openapi), operations.error()};
   return std::nullopt;
 }
 

@@ -8,12 +8,12 @@
 
 namespace lockstep {
 
-struct UnreadableFile {
+struct UnreadableRecording {
   std::string path;
   FileError error;
 };
 /// The first HAR file or OpenAPI file that the job needs and that cannot be read.
-std::optional<UnreadableFile> unreadable_recording_of(const TestJob& job);
+std::optional<UnreadableRecording> unreadable_recording_of(const TestJob& job);
 
 /// Runs the tests, replays the recordings, and sets ProgramRun::recorded and TestJob::recording.
 TestJob with_recorded_loads(TestJob job, TestProgress& progress, std::function<bool()> should_stop);

@@ -38,7 +38,7 @@ TEST(Floors, AnIncludeOfTheOwnFolderIsFine) {
 }
 
 TEST(Floors, AnIncludeOfAFloorAboveIsFoundWithItsLine) {
-  const auto findings = findings_in("env/task.hpp", "#pragma once\n#include \"sim/world.hpp\"\n");
+  const auto findings = findings_in("core/task.hpp", "#pragma once\n#include \"sim/world.hpp\"\n");
   ASSERT_THAT(findings, SizeIs(1));
   EXPECT_EQ(findings[0].line, 2);
   EXPECT_THAT(findings[0].what, testing::HasSubstr("core/ may not include sim/"));

@@ -63,7 +63,7 @@ LIBRARIES = ["docs/bug-reports/*", "docs/libraries.md", *scripts("libraries.sh")
 # What decides the table in docs/libraries.md. Source lines only add to its reports.
 # CMakeLists.txt has a similar list for --resume.
 LIBRARY_RESULTS = [*directories("backends checker core engine env findings harness nemesis"),
-                   *directories("programs sim workloads cli/assess cli/libraries data/libraries"),
+                   *directories("programs sim workloads cli/libraries data/libraries"),
                    *directories("data/services"),
                    "formats/protocols/*", "reports/assess/library_*", "!harness/campaign/*",
                    "!harness/analysis/*_stack*", "!harness/analysis/thread_dumps.*", *NO_READMES]

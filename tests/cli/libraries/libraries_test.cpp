@@ -2,7 +2,7 @@
 // installed its library.
 #include <nlohmann/json.hpp>
 
-#include "cli/libraries/library_jobs.hpp"
+#include "engine/libraries/library_jobs.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/library.hpp"
@@ -247,19 +247,18 @@ TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
   const std::string header =
       "# Library: mine\n# Install: debian python3\n# Service: redis\n"
       "# Source: https://example.org\n# Claims: lease\n";
-  const auto servers_in = [&](std::string_view fault) {
+  const auto failover_servers = [&] {
     const deployment::Library library = deployment::parse_library(header, path("mine.py")).value();
-    const std::optional<TestJob> job = failover_job(library, {find_fault_column(fault)}, 1);
-    return job ? node_names(job->options.base).servers : std::vector<std::string>();
+    return node_names(failover_job(library, 1).options.base).servers;
   };
-  EXPECT_THAT(servers_in("failover"), testing::IsSupersetOf({"store-3", "sentinel-3", "redis-1"}));
+  EXPECT_THAT(failover_servers(), testing::IsSupersetOf({"store-3", "sentinel-3", "redis-1"}));
   std::filesystem::create_directory(path("services"));
   const std::string script = file("services/redis.sh", "# Install: debian valkey\n");
   file("services/redis.toml", "[services.own]\nreplicas = 2\ncommand = 'true'\n");
   const deployment::Library library = deployment::parse_library(header, path("mine.py")).value();
   EXPECT_EQ(library.service, script);
   EXPECT_THAT(library.debian, testing::ElementsAre("python3", "valkey"));
-  EXPECT_THAT(servers_in("failover"), testing::ElementsAre("own-1", "own-2"));
+  EXPECT_THAT(failover_servers(), testing::ElementsAre("own-1", "own-2"));
 }
 
 TEST_F(Libraries, SLOW_AServerThatCannotRestartIsNoBugOfTheLibrary) {

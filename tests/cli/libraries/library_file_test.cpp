@@ -1,5 +1,5 @@
 // The header of a library's file, the command that it gives, and whether its program is built.
-#include "cli/libraries/library_jobs.hpp"
+#include "engine/libraries/library_jobs.hpp"
 #include "programs/deployment/library.hpp"
 #include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
@@ -46,7 +46,7 @@ TEST_F(LibraryFile, ATestMeasuresTheLeaseOnlyIfTheHeaderAsksForThat) {
   const std::string header = header_with("debian python3-a");
   const auto given_by = [](const std::string& text) {
     const Library library = parse_library(text, "a.py").value();
-    return server_job(library, {&fault_columns().front()}, 1).value_or(TestJob()).options.given;
+    return server_job(library, {}, 1).options.given;
   };
   EXPECT_THAT(given_by(header), ElementsAre("clients", "lease"));
   EXPECT_THAT(given_by(header + "// Lease: measured\n"), ElementsAre("clients"));

@@ -1,4 +1,4 @@
-#include "cli/libraries/library_jobs.hpp"
+#include "engine/libraries/library_jobs.hpp"
 
 #include <fmt/format.h>
 
@@ -96,11 +96,32 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
   return job;
 }
 
+/// Turns the bug into a risk if a crash is all that leaves the lock stuck. Use it for a library
+/// that does not claim to free such a lock.
+void excuse_stuck_lock(TestReport& report) {
+  constexpr std::string_view stuck = "deadlock";
+  for (const auto& [fault, result] : report.results) {
+    if (result && result->id == stuck && !ends_program(fault)) return;
+  }
+  const auto excuse = [&](auto& failure) {
+    if (failure.id != stuck) return;
+    failure.id = name_of(FaultId::client_crash);
+    failure.kind = FindingKind::risk;
+  };
+  for (Finding& finding : report.findings) {
+    if (finding.id == stuck)
+      finding.diagnosis.fix = {.text = "The library does not claim to free it, so you must."};
+    excuse(finding);
+  }
+  for (auto& [summary, failure] : report.failures) excuse(failure);
+  for (auto& [fault, result] : report.results) {
+    if (result) excuse(*result);
+  }
+}
+
 }  // namespace
 
-std::optional<TestJob> server_job(const Library& library, const FaultColumns& columns,
-                                  std::uint64_t seed) {
-  if (std::ranges::all_of(columns, &FaultColumn::is_failover)) return std::nullopt;
+TestJob server_job(const Library& library, const LibraryJob& wanted, std::uint64_t seed) {
   TestJob job = job_for(
       library,
       library.servers > 1 ? scenario_with_independent_servers(library) : worker_scenario(library),
@@ -110,25 +131,39 @@ std::optional<TestJob> server_job(const Library& library, const FaultColumns& co
     job.options.base.duration = observed_holds * work_beyond_lease * 1s + 2s;
     job.options.given.emplace_back("duration");
   }
-  for (const FaultColumn* column : columns) {
-    if (column->is_failover()) continue;
-    for (const FaultType& fault : fault_table) {
-      if (column->shows(fault.id)) job.selection.risks.insert(fault.id);
-    }
-  }
-  job.selection.is_all = columns.size() == fault_columns().size();
+  job.selection.risks.insert(wanted.faults.begin(), wanted.faults.end());
+  job.selection.is_all = wanted.has_all_faults;
   return job;
 }
 
-std::optional<TestJob> failover_job(const Library& library, const FaultColumns& columns,
-                                    std::uint64_t seed) {
-  const bool has_cluster =
-      library.servers > 1 || !library.failover.empty() || !library.own_cluster.empty();
-  if (!has_cluster || std::ranges::none_of(columns, &FaultColumn::is_failover)) return std::nullopt;
+TestJob failover_job(const Library& library, std::uint64_t seed) {
   TestJob job = job_for(library, cluster_scenario(library), seed);
   // The other faults of a cluster test the service, and not the library.
   job.selection.recipes = {std::string(leader_crash_recipe), std::string(lagging_failover_recipe)};
   return job;
+}
+
+bool test_library(const Library& library, const LibraryJob& job, JobObserver& observer,
+                  const std::function<void(FinishedTest)>& on_test) {
+  using Clock = std::chrono::steady_clock;
+  const bool has_cluster =
+      library.servers > 1 || !library.failover.empty() || !library.own_cluster.empty();
+  if (job.is_failover && !has_cluster) return true;
+  for (std::uint64_t i = 0; i < job.seeds && Clock::now() < job.end; ++i) {
+    const std::uint64_t seed = job.first_seed + i;
+    TestJob test = job.is_failover ? failover_job(library, seed) : server_job(library, job, seed);
+    test.workers = job.workers;
+    test.command = job.command(seed);
+    if (job.end != Clock::time_point::max()) test.budget = job.end - Clock::now();
+    FinishedTest finished = run_test(test, observer);
+    finished.report.can_accept_risks = false;
+    if (library.lifetime == Lifetime::nothing) excuse_stuck_lock(finished.report);
+    // A test with findings stops its search before the end of its budget.
+    const bool was_cut_short = finished.was_interrupted || finished.search.was_stopped;
+    on_test(std::move(finished));
+    if (was_cut_short) return false;
+  }
+  return true;
 }
 
 }  // namespace lockstep
