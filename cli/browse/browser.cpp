@@ -7,8 +7,9 @@
 
 #include <cstdlib>
 #include <sstream>
-#include <string_view>
 #include <vector>
+
+#include "formats/text/percent_encoding.hpp"
 
 extern char** environ;
 
@@ -43,20 +44,7 @@ bool open_browser(const std::string& url) {
 }
 
 std::string file_url(const std::string& path) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  constexpr std::string_view plain = "/._-~";
-  std::string url = "file://";
-  for (const char letter : path) {
-    const auto byte = static_cast<unsigned char>(letter);
-    const bool is_plain = (byte >= '0' && byte <= '9') || (byte >= 'A' && byte <= 'Z') ||
-                          (byte >= 'a' && byte <= 'z') || plain.find(letter) != plain.npos;
-    if (is_plain) {
-      url += letter;
-    } else {
-      url += {'%', digits[byte / 16], digits[byte % 16]};
-    }
-  }
-  return url;
+  return "file://" + percent_encoded(path, "/");
 }
 
 }  // namespace lockstep

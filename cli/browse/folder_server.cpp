@@ -17,11 +17,11 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
-#include <optional>
 #include <sstream>
 #include <vector>
 
 #include "cli_pages.hpp"
+#include "formats/text/percent_encoding.hpp"
 #include "reports/html/template.hpp"
 
 namespace lockstep {
@@ -34,31 +34,6 @@ namespace http = boost::beast::http;
 using asio::ip::tcp;
 using Request = http::request<http::empty_body>;
 using Response = http::response<http::string_body>;
-
-int digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
-/// The path of a target, with %41 read as A; nothing when it is no path.
-std::optional<std::string> path_in(const std::string& target) {
-  const std::string raw = target.substr(0, target.find_first_of("?#"));
-  if (!raw.starts_with('/')) return std::nullopt;
-  std::string path;
-  for (std::size_t i = 0; i < raw.size(); ++i) {
-    if (raw[i] != '%') {
-      path += raw[i];
-      continue;
-    }
-    const int high = i + 2 < raw.size() ? digit(raw[i + 1]) : -1;
-    const int low = i + 2 < raw.size() ? digit(raw[i + 2]) : -1;
-    if (high < 0 || low < 0) return std::nullopt;
-    path += static_cast<char>(high * 16 + low);
-    i += 2;
-  }
-  return path;
-}
 
 /// Every part of the path is a plain name: not hidden, not "..", of no other sort of separator.
 bool plain_names(const std::string& path) {
@@ -101,16 +76,8 @@ std::string list_of(const fs::path& folder, const std::string& path) {
   }
   std::sort(names.begin(), names.end());
   std::vector<reports::TemplateData> entries;
-  for (const std::string& name : names) {
-    std::string link;
-    for (const char c : name) {
-      const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '-' ||
-                         c == '_' || c == '/';
-      link += plain ? std::string(1, c)
-                    : fmt::format("%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-    }
-    entries.push_back({{"link", link}, {"name", name}});
-  }
+  for (const std::string& name : names)
+    entries.push_back({{"link", percent_encoded(name, "/")}, {"name", name}});
   return reports::render_template(page_files::folder_listing_html,
                                   {{"path", path}, {"entries", entries}});
 }
@@ -200,20 +167,20 @@ class Session : public std::enable_shared_from_this<Session> {
 }  // namespace
 
 Served serve(const std::string& folder, const std::string& target) {
-  const auto path = path_in(target);
-  if (!path) return {400, "text/plain; charset=utf-8", "Invalid path.\n"};
+  const std::string raw = target.substr(0, target.find_first_of("?#"));
+  const std::string path = percent_decoded(raw);
+  if (!raw.starts_with('/')) return {400, "text/plain; charset=utf-8", "Invalid path.\n"};
   const Served absent{404, "text/plain; charset=utf-8", "File not found.\n"};
-  if (!plain_names(*path)) return absent;
-  fs::path file = fs::path(folder) / path->substr(1);
+  if (!plain_names(path)) return absent;
+  fs::path file = fs::path(folder) / path.substr(1);
   if (!inside(folder, file)) return absent;
   std::error_code problem;
   if (fs::is_directory(file, problem)) {
-    if (!path->ends_with('/')) {  // without it, the links of its page would lead beside the folder
-      const std::string raw = target.substr(0, target.find_first_of("?#"));
+    if (!path.ends_with('/')) {  // without it, the links of its page would lead beside the folder
       return {302, absent.type, "", "." + raw.substr(raw.rfind('/')) + "/"};
     }
     const fs::path index = file / "index.html";
-    if (!fs::exists(index, problem)) return {200, "text/html; charset=utf-8", list_of(file, *path)};
+    if (!fs::exists(index, problem)) return {200, "text/html; charset=utf-8", list_of(file, path)};
     if (!inside(folder, index)) return absent;
     file = index;
   }

@@ -21,7 +21,7 @@ void name_paths(RecordedRequests& requests, const ReplayedRequests& replayed) {
       const deployment::Words path =
           deployment::split_at(deployment::split_once(requests[i].target, '?').first, '/');
       for (std::size_t j = 2; j < path.size(); ++j)
-        visit(i, fmt::format("{} {}", j, path[j - 1]), deployment::percent_decoded(path[j]));
+        visit(i, fmt::format("{} {}", j, path[j - 1]), percent_decoded(path[j]));
     }
   };
   std::map<std::string, std::set<std::string>> ids;  // by the segment before them

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "formats/syntax/json_writer.hpp"
+#include "formats/text/percent_encoding.hpp"
 #include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep::deployment {
@@ -65,34 +66,6 @@ inline const std::string* value_in(const Variables& variables, std::string_view 
 
 inline void add_once(Words& words, const std::string& word) {
   if (std::ranges::count(words, word) == 0) words.push_back(word);
-}
-
-/// RFC 3986, section 2.1.
-inline std::string percent_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned byte = 0;
-    const char* const digits = text.data() + i + 1;
-    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
-}
-
-inline std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view hex_digits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte < 128 && std::isalnum(byte) != 0) || has_part("-._~", {&c, 1})) {
-      encoded += c;
-    } else {
-      encoded += {'%', hex_digits[byte / 16], hex_digits[byte % 16]};
-    }
-  }
-  return encoded;
 }
 
 /// A value of a query or a form, in which + is a space.
