@@ -39,7 +39,7 @@ void calm_runs(benchmark::State& state, const Backend* lock) {
 
 /// As `lockstep matrix` runs them.
 void matrix_runs(benchmark::State& state, const Backend* lock) {
-  const FaultClass& pause = *find_fault_class("G");
+  const FaultClass& pause = *find_fault_class("pause");
   std::uint64_t seed = 0;
   std::uint64_t events = 0;
   for (auto _ : state) {

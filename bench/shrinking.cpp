@@ -46,7 +46,7 @@ std::optional<Scenario> find(const Backend& backend, const ExpectedRow& row, std
                              std::uint64_t most) {
   const FaultClass& fault_class = all_fault_classes()[column];
   const RunConditions needed = circumstances_of(row, row.cells[column]);
-  const std::uint64_t known = row.first_seed(std::string(fault_class.code));
+  const std::uint64_t known = row.first_seed(std::string(fault_class.name));
   for (std::uint64_t seed = known > 0 ? 0 : 1; seed <= most; ++seed) {
     Scenario scenario =
         aimed_scenario(backend, fault_class, row.resource, seed == 0 ? known : seed, needed);
@@ -100,7 +100,7 @@ int measure(const std::string& locks, std::uint64_t most) {
     const Backend* backend = find_backend(row.lock);
     if (backend == nullptr || row.lock.find(locks) == std::string::npos) continue;
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      const std::string fault(all_fault_classes()[i].code);
+      const std::string fault(all_fault_classes()[i].name);
       const Correction* better = row.correction_on(fault);
       const std::string& expected = better != nullptr ? better->expected : row.cells[i];
       const bool hunted = expected.find_first_of("Vb") != std::string::npos;

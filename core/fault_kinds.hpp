@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "core/fault_table.hpp"
+
 namespace lockstep {
 
 enum class FaultKindId : std::uint8_t {
@@ -57,9 +59,8 @@ constexpr bool changes_clock(std::string_view kind) {
 
 /// Whether the fault waits for a program's next call, and makes that call fail.
 constexpr bool fails_a_call(std::string_view kind) {
-  return kind == FaultKindId::redis_error || kind == FaultKindId::sql_error ||
-         kind == FaultKindId::http_error || kind == FaultKindId::disk_error ||
-         kind == FaultKindId::connection_reset;
+  const FaultType* const row = find_fault_type(kind);
+  return row != nullptr && row->precondition == Precondition::call_met_it;
 }
 
 /// A kind that has one name if it hits a client, and another if it hits a server.

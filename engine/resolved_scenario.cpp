@@ -34,9 +34,6 @@ FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
   Scenario scenario = file.scenario;
   const Backend* backend = find_backend(scenario.lock);
   const Workload* workload = find_workload(scenario.workload);
-  for (Fault& fault : scenario.faults) {
-    if (fault.kind == "pause" && find_fault_kind(fault.kind) == nullptr) fault.kind = "pause";
-  }
   std::vector<RawSetting> lock_settings = file.lock_settings;
   for (RawSetting& setting : lock_settings) {
     const std::string name = resolve_setting_alias(setting.name, scenario);

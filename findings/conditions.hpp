@@ -1,10 +1,11 @@
 #pragma once
-// The forms in which `lockstep test` tries each fault of findings/fault_table.hpp.
+// The forms in which `lockstep test` tries each fault of core/fault_table.hpp.
 
 #include <cstdint>
 #include <string_view>
 
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
+#include "findings/tolerance.hpp"
 
 namespace lockstep {
 struct ClusterRecipe;
@@ -110,15 +111,6 @@ constexpr Condition server_clock{FaultId::server_clock_jump};
 constexpr Condition clock_drift{FaultId::clock_drift};
 constexpr Condition slow_leader{FaultId::clock_drift, "clock-drift (a slow leader)",
                                 Variation::slow_leader, Stress::delay};
-
-/// One for each fault that has trials of its own.
-constexpr Condition of_each_fault[] = {
-    long_pause,     long_work,     client_crash,  sigterm,      partition,        connection_reset,
-    server_restart, lost_state,    leader_change, server_pause, server_partition, membership_change,
-    slow_commits,   disk_error,    redis_error,   sql_error,    sql_timeout,      http_error,
-    release_race,   message_delay, lost_packets,  late_reply,   delayed_write,    client_clock,
-    server_clock,   clock_drift};
-static_assert(std::size(of_each_fault) + 2 == fault_table.size(), "contention and late-release");
 
 }  // namespace conditions
 }  // namespace lockstep::assess

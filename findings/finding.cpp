@@ -8,8 +8,8 @@
 #include <set>
 #include <tuple>
 
+#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
-#include "findings/fault_table.hpp"
 
 namespace lockstep {
 

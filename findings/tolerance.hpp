@@ -6,21 +6,9 @@
 #include <cstdint>
 #include <string_view>
 
-namespace lockstep {
+#include "core/fault_table.hpp"
 
-/// What a fault does to a lock.
-enum class Stress : std::uint8_t {
-  none,
-  delay,
-  packet_loss,
-  failed_call,
-  reset,
-  restart,
-  state_loss,
-  failover,
-  clock,
-  timeout
-};
+namespace lockstep {
 
 /// The worst that may happen to a correct lock of the tested type. Later values allow more.
 enum class Allowance : std::uint8_t {

@@ -12,25 +12,18 @@
 namespace lockstep {
 namespace {
 
-/// The kind of that name. A narrower name has its own way to draw a fault.
-FaultKind drawn_kind(const std::string& name) {
-  FaultKind kind = *find_fault_kind(kinds_behind(name).front());
-  if (const NamedFault* named = find_named_fault(name)) kind.draw = named->draw;
-  return kind;
-}
-
-/// The kinds that this seed uses: each with an even chance, at least one.
-std::vector<FaultKind> choose_kinds(const DrawOptions& options, Random random) {
-  std::vector<FaultKind> all;
-  std::vector<FaultKind> kinds;
+/// The faults that this seed uses: each with an even chance, at least one.
+std::vector<std::string> choose_faults(const DrawOptions& options, Random random) {
+  std::vector<std::string> all;
+  std::vector<std::string> chosen;
   for (const std::string& name : options.faults) {
-    FaultKind kind = drawn_kind(name);
-    if (kind.draw == nullptr) continue;  // calm_scenario() has added the failover.
-    if (!options.swarm || random.below(2) == 0) kinds.push_back(kind);
-    all.push_back(std::move(kind));
+    const FaultType* const named = find_named_fault(name);
+    if (named != nullptr && named->id == FaultId::failover) continue;  // calm_scenario() adds it.
+    if (!options.swarm || random.below(2) == 0) chosen.push_back(name);
+    all.push_back(name);
   }
-  if (kinds.empty() && !all.empty()) kinds.push_back(random.pick(all));
-  return kinds;
+  if (chosen.empty() && !all.empty()) chosen.push_back(random.pick(all));
+  return chosen;
 }
 
 std::int64_t whole_ms(std::int64_t ns) {
@@ -108,9 +101,7 @@ Scenario with_cluster_faults(Scenario scenario, const DrawOptions& options, cons
   const Cluster cluster = cluster_of(scenario);
   Random random = root.fork(6);
   for (const std::string& name : draw_episodes(scenario, options.faults, root.fork(5))) {
-    // Only a cluster that names a process has one that is worth pausing by default.
-    if (name == "process-pause" && options.faults == cluster_fault_kinds()) continue;
-    Fault fault = drawn_kind(name).draw(random, cluster, scenario.duration);
+    Fault fault = draw_fault(name, random, cluster, scenario.duration);
     round(fault);
     if (fault.when.step.empty()) {
       fault.when = {.step = std::string(ready_step), .after = fault.when.at - WorldTime{}};
@@ -154,8 +145,8 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
   if (!server_groups_of(scenario).empty()) {
     return with_cluster_faults(std::move(scenario), options, root);
   }
-  const auto kinds = choose_kinds(options, root.fork(2));
-  if (kinds.empty()) return scenario;
+  const auto names = choose_faults(options, root.fork(2));
+  if (names.empty()) return scenario;
   const std::int64_t count = fault_count(options, scenario, root.fork(3));
   Random random = root.fork(4);
   if (options.swarm && options.aim && random.below(strokes_one_in) == 0) {
@@ -166,8 +157,8 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
   const Backend& backend = *find_backend(scenario.lock);
   for (std::int64_t i = 0; i < count; ++i) {
     Random own = root.fork(100 + static_cast<std::uint64_t>(i));
-    const FaultKind* kind = &own.pick(kinds);
-    Fault fault = kind->draw(own, cluster, scenario.duration);
+    Fault fault = draw_fault(own.pick(names), own, cluster, scenario.duration);
+    const FaultKind* kind = find_fault_kind(fault.kind);
     round(fault);
     if (kind->strikes_at != nullptr) {
       // One is enough: a process that loses all its threads has merely crashed.

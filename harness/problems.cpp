@@ -276,9 +276,7 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "Lockstep cannot inject a fault into a single thread of a real program";
   }
-  if ((fault_kind == "sql-error" || fault_kind == "http-error" || fault_kind == "disk-error" ||
-       fault_kind == "membership") &&
-      find_backend(lock)->guests == nullptr) {
+  if (kind != nullptr && kind->needs_program && find_backend(lock)->guests == nullptr) {
     return fmt::format("{} needs a real program, and {} is a built-in lock", fault_kind, lock);
   }
   if (fault_kind == "redis-error" && find_backend(lock)->guests == nullptr) {

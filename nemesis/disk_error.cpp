@@ -79,7 +79,8 @@ FaultKind faults::disk_error() {
       .targets_max = 16,
       .draw = draw_disk_error,
       .strike = break_disk,
-      .tell = describe_disk_error};
+      .tell = describe_disk_error,
+      .needs_program = true};
 }
 
 }  // namespace lockstep

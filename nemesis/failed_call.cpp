@@ -56,7 +56,8 @@ FaultKind faults::sql_error() {
           .only_by_name = true,
           .draw = draw_sql_error,
           .tell = describe_failed_call,
-          .inject = inject_failed_call};
+          .inject = inject_failed_call,
+          .needs_program = true};
 }
 
 FaultKind faults::http_error() {
@@ -66,7 +67,8 @@ FaultKind faults::http_error() {
           .only_by_name = true,
           .draw = draw_http_error,
           .tell = describe_failed_call,
-          .inject = inject_failed_call};
+          .inject = inject_failed_call,
+          .needs_program = true};
 }
 
 }  // namespace lockstep

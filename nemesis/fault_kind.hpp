@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/fault_table.hpp"
 #include "core/random.hpp"
 #include "core/result.hpp"
 #include "core/scenario.hpp"
@@ -50,33 +51,22 @@ struct FaultKind {
   /// Fault::lasts then means what the kind says. The Undo must not be empty.
   Undo (*inject)(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
                  const Finish& finish) = nullptr;
+  bool needs_program = false;  // Commands refuse it for a built-in lock.
 };
 
-// The table of contents: one line per kind, in the order in which `lockstep list` shows them.
-#define LOCKSTEP_FAULTS(X) \
-  X(pause)                 \
-  X(crash)                 \
-  X(power_loss)            \
-  X(state_loss)            \
-  X(clock_jump)            \
-  X(clock_drift)           \
-  X(partition)             \
-  X(message_delay)         \
-  X(packet_loss)           \
-  X(duplicate)             \
-  X(reorder)               \
-  X(force_unlock)          \
-  X(dead_thread)           \
-  X(sigterm)               \
-  X(connection_reset)      \
-  X(redis_error)           \
-  X(release_race)          \
-  X(slow_disk)             \
-  X(process_pause)         \
-  X(sql_error)             \
-  X(http_error)            \
-  X(disk_error)            \
-  X(membership)
+// The kinds that have no row of their own in core/fault_table.hpp.
+#define LOCKSTEP_OTHER_KINDS(X) \
+  X(crash)                      \
+  X(power_loss)                 \
+  X(clock_jump)                 \
+  X(duplicate)                  \
+  X(reorder)                    \
+  X(force_unlock)               \
+  X(dead_thread)                \
+  X(process_pause)
+
+#define LOCKSTEP_NO_KIND(id)
+#define LOCKSTEP_FAULTS(X) LOCKSTEP_FAULT_IDS(X, LOCKSTEP_NO_KIND) LOCKSTEP_OTHER_KINDS(X)
 
 namespace faults {
 #define LOCKSTEP_DECLARE(name) FaultKind name();

@@ -31,7 +31,8 @@ FaultKind faults::membership() {
           .only_by_name = true,
           .draw = draw_membership,
           .strike = remove_member,
-          .tell = describe_membership};
+          .tell = describe_membership,
+          .needs_program = true};
 }
 
 }  // namespace lockstep

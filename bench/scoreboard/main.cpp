@@ -96,7 +96,8 @@ std::vector<KnownBug> chosen_bugs(const BugChoice& choice) {
   }
   if (!choice.all_kinds) return bugs;
   for (KnownBug& bug : bugs) {
-    bug.options.faults.clear();
+    // `pause` and `message-delay` alone mean less than their kinds.
+    bug.options.faults = {"server-pause", "late-reply", "late-release", "delayed-write"};
     for (const FaultKind& kind : all_fault_kinds()) {
       if (!kind.only_by_name) bug.options.faults.emplace_back(kind.name);
     }

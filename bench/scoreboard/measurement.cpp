@@ -28,7 +28,7 @@ std::vector<WrongCell> wrong_cells(const ExpectedRow& row, const Backend& backen
   std::vector<WrongCell> cells;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const FaultClass& fault_class = all_fault_classes()[i];
-    const Correction* better = row.correction_on(fault_class.code);
+    const Correction* better = row.correction_on(fault_class.name);
     const std::string& expected = better == nullptr ? row.cells[i] : better->expected;
     std::string letters;
     for (const char c : expected) {
@@ -44,7 +44,8 @@ std::vector<WrongCell> wrong_cells(const ExpectedRow& row, const Backend& backen
 std::vector<WrongCell> by_faults(const std::vector<WrongCell>& cells) {
   std::vector<WrongCell> rest;
   for (const WrongCell& cell : cells) {
-    if (cell.fault_class->code != "0" && cell.fault_class->code != "W") rest.push_back(cell);
+    if (cell.fault_class->name != "contention" && cell.fault_class->name != "long-work")
+      rest.push_back(cell);
   }
   return rest.empty() ? cells : rest;
 }
@@ -86,7 +87,7 @@ KnownBug bug_of(const ExpectedRow& row, const Backend& backend, std::vector<Wron
   KnownBug bug;
   bug.name = row.lock;
   for (const WrongCell& cell : cells) {
-    bug.faults += (bug.faults.empty() ? "" : " ") + std::string(cell.fault_class->code);
+    bug.faults += (bug.faults.empty() ? "" : " ") + std::string(cell.fault_class->name);
   }
   bug.properties = properties_of(cells);
   bug.options.fault_every = Duration::zero();

@@ -6,7 +6,6 @@
 #include <cmath>
 
 #include "cli/input/unknown_name.hpp"
-#include "engine/fault_names.hpp"
 #include "findings/margin.hpp"
 #include "formats/protocols/values.hpp"
 
@@ -18,8 +17,7 @@ Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   for (const FaultType& type : fault_table) known.emplace_back(type.name);
   known.emplace_back(not_serializable_risk);
   for (const std::string& id : accepted) {
-    const auto matches = [&](const std::string& risk) { return names_risk(id, risk); };
-    if (id == all_risks || !accepted_data_in(id).empty() || std::ranges::any_of(known, matches))
+    if (id == all_risks || !accepted_data_in(id).empty() || std::ranges::count(known, id) > 0)
       continue;
     const std::string near = did_you_mean(id.substr(0, id.find(':')), known);
     return wrong_usage(
@@ -47,8 +45,7 @@ std::int64_t parse_size(const FaultScale& scale, std::string text) {
 Checked<void> rely_on_margin(Acceptance& accepted, const std::string& word,
                              const std::string& margin) {
   const std::string where = fmt::format("--accept {}={}", word, margin);
-  const std::vector<const FaultType*> risks = faults_named(word);
-  const FaultScale* const scale = risks.empty() ? nullptr : scale_of(risks.front()->name);
+  const FaultScale* const scale = scale_of(word);
   if (scale == nullptr)
     return wrong_usage(fmt::format("\"{}\" has no size, so it cannot have a margin", word), where,
                        "accept it without one");
@@ -58,11 +55,7 @@ Checked<void> rely_on_margin(Acceptance& accepted, const std::string& word,
                        scale->percent > 0 ? "write a percentage up to 100, such as 5%"
                                           : "write a duration, such as 4s");
   }
-  for (const FaultType* risk : risks) {
-    const FaultScale* const other = scale_of(risk->name);
-    if (other != nullptr && other->percent == scale->percent)
-      accepted.margins.emplace(risk->name, size);
-  }
+  accepted.margins.emplace(word, size);
   return {};
 }
 

@@ -13,8 +13,8 @@
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/input/unknown_name.hpp"
-#include "engine/fault_names.hpp"
 #include "engine/recorded/load_recording.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "programs/workers/command.hpp"
@@ -27,26 +27,22 @@ constexpr std::string_view saved_faults = "saved";
 
 Checked<void> select_faults(TestJob& job, ScenarioRequest& request) {
   std::vector<std::string>& faults = request.faults;
-  std::erase_if(faults, [](const std::string& one) {
-    return resolve_fault_alias(one) == default_faults_name;
-  });
+  std::erase(faults, default_faults_name);
+  std::ranges::replace(faults, "none", name_of(FaultId::contention));
   job.has_only_saved_runs |= std::ranges::count(faults, saved_faults) > 0;
   if (std::erase(faults, saved_faults) > 0 && !faults.empty())
     return wrong_usage("\"saved\" cannot be combined with other faults", "--faults saved");
   job.selection.is_all = faults.empty() && !job.has_only_saved_runs;
   for (const std::string& fault : faults) {
-    if (faults_named(fault).empty() && find_fault_kind(fault) == nullptr) {
+    if (!is_fault_name(fault)) {
       return wrong_usage(fmt::format("unknown fault \"{}\"", fault), "--faults " + fault,
                          advice_for_fault(fault));
     }
-    assess::FaultSelection one = selection_of(fault);
     ScenarioRequest sweep = request;
     sweep.faults = {fault};
-    job.requested_faults.push_back({fault, one, "lockstep sweep" + words_of(sweep, false)});
-    job.selection.risks.merge(one.risks);
-    job.selection.kinds.merge(one.kinds);
-    job.selection.sides.merge(one.sides);
-    job.selection.has_power_loss |= one.has_power_loss;
+    job.requested_faults.push_back(
+        {fault, assess::selection_of(fault), "lockstep sweep" + words_of(sweep, false)});
+    job.selection.add(fault);
     job.selection.risks.emplace(FaultId::contention);
   }
   return {};

@@ -10,11 +10,12 @@
 #include "checker/model.hpp"
 #include "checker/property.hpp"
 #include "cli/grammar/command.hpp"
+#include "core/fault_table.hpp"
 #include "core/resource_alias.hpp"
 #include "engine/named_scenarios.hpp"
-#include "findings/fault_table.hpp"
 #include "findings/finding_kind.hpp"
 #include "formats/logs/known_programs.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/matrix/columns.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -119,51 +120,25 @@ std::vector<Entry> kind_entries() {
   return entries;
 }
 
-/// The fault's other spellings in any command, without its kinds.
-std::string spellings_of(const FaultType& fault) {
-  const FaultAliases& aliases = fault.aliases;
-  const grammar::Words kinds = grammar::split_at_commas(aliases.kinds);
-  grammar::Words spellings;
-  for (const std::string_view list :
-       {aliases.matrix_columns, aliases.library_column, aliases.others}) {
-    for (std::string& one : grammar::split_at_commas(list)) {
-      const bool is_known = find_fault_type(one) != nullptr || std::ranges::count(kinds, one) > 0 ||
-                            std::ranges::count(spellings, one) > 0;
-      if (!is_known) spellings.push_back(std::move(one));
-    }
-  }
-  return join_names(spellings, ", ");
-}
-
-/// The named faults, and the kinds that have no name. Scripts read the other kinds here too.
 std::vector<Entry> fault_entries() {
-  std::vector<Entry> kinds = kind_entries();
+  const std::vector<Entry> kinds = kind_entries();
   std::vector<Entry> entries;
-  for (const FaultType& fault : fault_table) {
-    const auto same = std::ranges::find(kinds, fault.name, &Entry::name);
-    Entry entry =
-        same != kinds.end() ? *same : Entry{std::string(fault.name), std::string(fault.when)};
-    grammar::Words own = grammar::split_at_commas(fault.aliases.kinds);
-    std::erase_if(own, [](const std::string& kind) { return find_fault_kind(kind) == nullptr; });
-    entry.facts.push_back({"kinds", "Kinds", join_names(own, ", ")});
-    entry.facts.push_back({"spellings", "Other spellings", spellings_of(fault)});
-    entries.push_back(std::move(entry));
-  }
-  for (Entry& kind : kinds) {
-    if (find_fault_type(kind.name) != nullptr) continue;
-    kind.is_listed = name_of_kind(kind.name, true) == kind.name;
-    entries.push_back(std::move(kind));
+  for (const std::string& name : fault_names()) {
+    const FaultType* const named = find_named_fault(name);
+    const auto kind = std::ranges::find(kinds, name, &Entry::name);
+    if (named == nullptr && kind != kinds.end()) {
+      entries.push_back({name, kind->summary});
+    } else {
+      entries.push_back({name, std::string(find_fault_type(name)->when)});
+    }
   }
   return entries;
 }
 
 std::vector<Entry> column_entries() {
   std::vector<Entry> entries;
-  for (const MatrixColumn& column : matrix_columns()) {
-    entries.push_back(entry_for(column, {{"faults", "Faults", join_names(column.faults, ", ")}}));
-    entries.back().alias = column.code;
-    entries.back().alias_is_id = true;
-  }
+  for (const MatrixColumn& column : matrix_columns())
+    entries.push_back(entry_for(column, {{"fault", "Fault", column.fault}}));
   return entries;
 }
 

@@ -20,10 +20,7 @@ struct Entry {
   std::string summary;
   std::vector<Fact> facts{};
   std::vector<Parameter> parameters{};
-  std::string alias{};
-  bool alias_is_id = false;  // JSON identifies the entry by its alias
   std::string product{};     // only for locks
-  bool is_listed = true;     // If not, only JSON and a search for its name show it.
 
   /// Whether the name, summary, product, libraries or source mention the word.
   bool matches(std::string_view word) const;

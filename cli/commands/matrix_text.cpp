@@ -114,10 +114,9 @@ std::string matrix_legend(const MatrixPage& matrix, std::size_t width) {
 }
 
 std::string matrix_details(const MatrixPage& matrix, std::size_t width) {
-  std::string text = "\nTests, and their codes in JSON:\n";
+  std::string text = "\nTests:\n";
   for (const auto& column : matrix.columns) {
-    text += fmt::format("  {:<21}{:<5}{}\n", column.name, column.code,
-                        wrapped(column.summary, 28, width));
+    text += fmt::format("  {:<21}{}\n", column.name, wrapped(column.summary, 23, width));
   }
   const auto reasons = reports::matrix_footnotes(matrix, &MatrixPageCell::why);
   if (!reasons.empty()) text += "\nDifferences from the locks' sources:\n";

@@ -11,8 +11,8 @@
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
+#include "core/fault_table.hpp"
 #include "core/resource_alias.hpp"
-#include "engine/fault_names.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/suggest.hpp"
@@ -32,15 +32,12 @@ bool is_exhaustive_kind(const std::string& name) {
 
 std::vector<std::string> exhaustive_names(const std::vector<std::string>& typed) {
   std::vector<std::string> names;
-  for (const std::string& word : typed) {
-    for (const std::string& name :
-         is_exhaustive_kind(word) ? std::vector{word} : drawn_faults({word})) {
-      if (name == name_of(FaultId::failover)) {
-        // These are the faults that make a service fail over.
-        names.insert(names.end(), {"server-restart", "server-partition"});
-      } else {
-        names.push_back(is_exhaustive_kind(name) ? name : word);
-      }
+  for (const std::string& name : typed) {
+    if (name == name_of(FaultId::failover)) {
+      // These are the faults that make a service fail over.
+      names.insert(names.end(), {"server-restart", "server-partition"});
+    } else {
+      names.push_back(name);
     }
   }
   return names;

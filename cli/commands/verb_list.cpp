@@ -20,14 +20,9 @@ struct Listing {
   std::vector<catalog::Entry> entries;
 };
 
-std::string summary_with_alias(const catalog::Entry& entry) {
-  return entry.alias.empty() ? entry.summary
-                             : fmt::format("{} [alias: {}]", entry.summary, entry.alias);
-}
-
 void print_entry_details(const catalog::Entry& entry, const Terminal& terminal) {
   terminal.out << fmt::format("{}\n  {}\n", terminal.paint(entry.name, "1"),
-                              wrapped(summary_with_alias(entry), 2, terminal.width));
+                              wrapped(entry.summary, 2, terminal.width));
   std::vector<help::Term> facts;
   for (const catalog::Fact& fact : entry.facts) {
     if (!fact.label.empty() && !fact.text.empty())
@@ -48,7 +43,7 @@ void print_for_pipe(const Listing& listing, std::ostream& out) {
   std::size_t width = 0;
   for (const catalog::Entry& entry : listing.entries) width = std::max(width, entry.name.size());
   for (const catalog::Entry& entry : listing.entries) {
-    out << fmt::format("  {:<{}}  {}\n", entry.name, width, summary_with_alias(entry));
+    out << fmt::format("  {:<{}}  {}\n", entry.name, width, entry.summary);
   }
 }
 
@@ -57,7 +52,7 @@ void print_for_terminal(const Listing& listing, const Terminal& terminal) {
   for (const auto& group : catalog::group_by_product(listing.entries)) {
     sections.push_back({group.front().product});
     for (const catalog::Entry& entry : group)
-      sections.back().terms.push_back({entry.name, summary_with_alias(entry)});
+      sections.back().terms.push_back({entry.name, entry.summary});
   }
   if (!terminal.quiet)
     sections.push_back(
@@ -107,8 +102,7 @@ std::string listings_as_json(const std::vector<Listing>& listings) {
   for (const Listing& listing : listings) {
     json.key(listing.topic->name).array();
     for (const catalog::Entry& entry : listing.entries) {
-      json.object().field("name", entry.alias_is_id ? entry.alias : entry.name);
-      if (!entry.alias.empty()) json.field("alias", entry.alias_is_id ? entry.name : entry.alias);
+      json.object().field("name", entry.name);
       json.field("summary", entry.summary);
       for (const catalog::Fact& fact : entry.facts) json.field(fact.key, fact.text);
       json.key("parameters").array();
@@ -128,13 +122,9 @@ std::string listings_as_json(const std::vector<Listing>& listings) {
 /// Keeps the entry with that name, or else all entries that mention it.
 Checked<void> select_entries(Listing& listing, const std::string& name) {
   const std::vector<std::string> known = names_in(listing.entries);
-  const bool is_name = std::ranges::count(known, name) > 0;
-  const auto has_name = [&](const catalog::Entry& entry) {
-    return (is_name ? entry.name : entry.alias) == name;
-  };
-  const bool is_exact = std::ranges::any_of(listing.entries, has_name);
+  const bool is_exact = std::ranges::count(known, name) > 0;
   std::erase_if(listing.entries, [&](const catalog::Entry& entry) {
-    return is_exact ? !has_name(entry) : !entry.matches(name);
+    return is_exact ? entry.name != name : !entry.matches(name);
   });
   if (!listing.entries.empty()) return {};
   return wrong_usage(fmt::format("no {} matches \"{}\"", listing.topic->singular, name), {},
@@ -168,10 +158,6 @@ Checked<ExitCode> list(const ListRequest& request, VerbContext context) {
   if (context.json) {
     context.terminal.out << listings_as_json(listings) << "\n";
     return ExitCode::met;
-  }
-  for (Listing& listing : listings) {
-    if (request.name.empty())
-      std::erase_if(listing.entries, [](const catalog::Entry& one) { return !one.is_listed; });
   }
   print_listings(listings, request.verbose || listings.front().entries.size() == 1,
                  context.terminal);

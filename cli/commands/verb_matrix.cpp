@@ -9,13 +9,13 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
 #include "cli/verbs.hpp"
-#include "engine/fault_names.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/plugin_flags.hpp"
 #include "harness/injection/fault_class.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/matrix/matrix.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -36,14 +36,14 @@ Checked<void> check_names(const MatrixRequest& request) {
                        near.empty() ? "run 'lockstep list locks'" : near);
   }
   for (const std::string& fault : request.faults) {
-    if (!select_columns(fault).empty()) continue;
     const std::vector<std::string> known = matrix_fault_names();
+    if (std::ranges::count(known, fault) > 0) continue;
     const std::string near = did_you_mean(fault, known);
     std::string advice =
         near.empty() ? fmt::format("use one of: {}", fmt::join(known, ", ")) : near;
-    if (find_fault_kind(fault) != nullptr || !faults_named(fault).empty()) {
+    if (is_fault_name(fault)) {
       advice = fmt::format("test it with: lockstep {} {} --faults {}",
-                           faults_named(fault).empty() ? "sweep" : "test",
+                           find_fault_type(fault) == nullptr ? "sweep" : "test",
                            request.locks.empty() ? "redis-setpx" : request.locks.front(), fault);
     }
     return wrong_usage(fmt::format("the matrix has no test for \"{}\"", fault), "--faults " + fault,
@@ -55,9 +55,7 @@ Checked<void> check_names(const MatrixRequest& request) {
 std::vector<const MatrixColumn*> chosen_columns(const MatrixRequest& request) {
   std::vector<const MatrixColumn*> chosen;
   for (const MatrixColumn& column : matrix_columns()) {
-    const auto selects = [&](const std::string& word) {
-      return std::ranges::count(select_columns(word), column.code) > 0;
-    };
+    const auto selects = [&](const std::string& word) { return column.is_selected_by(word); };
     if (request.faults.empty() || std::ranges::any_of(request.faults, selects)) {
       chosen.push_back(&column);
     }
@@ -111,16 +109,18 @@ bool did_harm(const MatrixCell& cell) {
   return !worst_harm(violated_by(timed_run(*cell.scenario, false).outcome)).empty();
 }
 
-/// Explains the results that depend on the fault: "yes*", and two codes as in "ok, Rn Fo: F".
+/// Explains the results that depend on the fault: "yes*", and two codes as in "ok, state-loss
+/// failover: F".
 std::string note_on_cell(const MatrixCell& cell) {
   const std::string& codes = cell.observed;
   if (codes == "yes*") return "a fault can change the order";
   const std::size_t comma = codes.find(',');
   const std::size_t colon = codes.find(':');
   if (comma == std::string::npos || colon == std::string::npos) return "";
+  std::string faults = codes.substr(comma + 2, colon - comma - 2);
+  std::ranges::replace(faults, ' ', ',');
   return fmt::format("{} under {}; {} under the other faults",
-                     reports::matrix_code_words(codes.substr(colon + 2)),
-                     column_names(codes.substr(comma + 1, colon - comma - 1)),
+                     reports::matrix_code_words(codes.substr(colon + 2)), faults,
                      reports::matrix_code_words(codes.substr(0, comma)));
 }
 
@@ -138,7 +138,7 @@ reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRe
   const std::vector<const MatrixColumn*> columns = chosen_columns(request);
   page.lacks_columns = columns.size() < matrix_columns().size();
   for (const MatrixColumn* column : columns)
-    page.columns.push_back({column->code, column->name, column->summary});
+    page.columns.push_back({column->name, column->summary});
   for (const MatrixCell& cell : cells) {
     if (page.rows.empty() || page.rows.back().lock != cell.lock) {
       const Backend& lock = *find_backend(cell.lock);
@@ -203,11 +203,7 @@ ExitCode code_of(const std::vector<MatrixCell>& cells, bool interrupted) {
 
 }  // namespace
 
-Checked<ExitCode> measure_cells(const MatrixRequest& typed, VerbContext context) {
-  MatrixRequest request = typed;
-  request.faults =
-      translate_faults(typed.faults, &FaultAliases::matrix_columns,
-                       [](const std::string& name) { return !select_columns(name).empty(); });
+Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext context) {
   if (const Checked<void> known = check_names(request); !known) return complain(known.error());
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
@@ -215,7 +211,7 @@ Checked<ExitCode> measure_cells(const MatrixRequest& typed, VerbContext context)
   InterruptScope interrupt;
   MatrixOptions options;
   options.locks = request.locks;
-  for (const MatrixColumn* column : chosen_columns(request)) options.faults.push_back(column->code);
+  for (const MatrixColumn* column : chosen_columns(request)) options.faults.push_back(column->name);
   options.quiet = request.runs;
   options.damage_runs = 200;
   options.quiet_only = request.quiet_only;

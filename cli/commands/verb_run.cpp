@@ -11,11 +11,11 @@
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "engine/fault_names.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/search/default_faults.hpp"
+#include "nemesis/fault_kind.hpp"
 #include "programs/workers/slow_runs.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
@@ -45,7 +45,7 @@ std::string next_command(const RunRequest& request) {
   ScenarioRequest scenario = request.scenario;
   scenario.swarm = false;
   const bool needs_sweep = std::ranges::any_of(scenario.faults, [](const std::string& fault) {
-    return faults_named(fault).empty() && fault != default_faults_name;
+    return find_fault_type(fault) == nullptr && find_fault_kind(fault) != nullptr;
   });
   if (needs_sweep) return "lockstep sweep" + words_of(scenario, false);
   scenario.faults.clear();

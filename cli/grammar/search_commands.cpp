@@ -17,11 +17,10 @@ OptionGroups bind_exhaust(Request& request) {
       {"Search",
        {
            Option{"-f,--faults", "FAULTS", &exhaust.kinds,
-                  "Kinds of fault to inject: pause, crash, delay, loss or clock-jump, or narrower "
-                  "names such as client-crash"}
+                  "Faults to inject, such as pause, client-crash or late-reply"}
                .comma_separated()
                .by_default("all")
-               .suggest({"pause", "crash", "message-delay", "packet-loss", "clock-jump"}),
+               .suggest({"pause", "client-crash", "server-restart", "partition", "late-reply"}),
            Option{"--max-faults", "N", &exhaust.faults, "Maximum faults per run"}.range(
                1, max_injected_faults),
            workers_option(&exhaust.workers),

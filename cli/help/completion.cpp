@@ -104,7 +104,7 @@ class Completer {
 
   void offer_entries(const std::string& topic) {
     for (const catalog::Entry& entry : catalog::entries_of(topic)) {
-      if (entry.is_listed) offer(entry.name, entry.summary);
+      offer(entry.name, entry.summary);
     }
   }
 

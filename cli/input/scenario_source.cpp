@@ -13,13 +13,11 @@
 #include "cli/input/project_file.hpp"
 #include "cli/input/scenario_file.hpp"
 #include "cli/input/unknown_name.hpp"
-#include "engine/fault_names.hpp"
 #include "engine/named_scenarios.hpp"
 #include "engine/resolved_scenario.hpp"
 #include "formats/scenario/program_options.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/text/suggest.hpp"
-#include "harness/injection/cluster_faults.hpp"
 #include "harness/injection/named_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
@@ -224,7 +222,8 @@ Checked<void> apply_long_work(Scenario& scenario, ScenarioRequest& request) {
   Scenario whole = scenario;
   fill_defaults(whole);
   if (backend.guests != nullptr || !whole.lock_settings.contains(backend.lease)) {
-    if (std::ranges::count(request.faults, "delay") == 0) request.faults.emplace_back("delay");
+    const std::string_view slow = name_of(FaultId::delayed_write);
+    if (std::ranges::count(request.faults, slow) == 0) request.faults.emplace_back(slow);
     return {};
   }
   const SettingValue work = whole.lock_settings.duration(backend.lease) * 2;
@@ -245,7 +244,7 @@ Checked<void> check_faults(const std::vector<std::string>& faults) {
                        "--faults " + name, "use it alone, or name each fault");
   }
   for (const std::string& fault : faults) {
-    if (find_fault_kind(fault) != nullptr || find_named_fault(fault) != nullptr) continue;
+    if (is_fault_name(fault)) continue;
     return wrong_usage(fmt::format("unknown fault \"{}\"", fault), "--faults " + fault,
                        advice_for_fault(fault));
   }
@@ -271,8 +270,7 @@ std::vector<std::string> given_in(const ScenarioRequest& request, const Scenario
     given.push_back(resolve_setting_alias(setting.substr(0, setting.find('=')), base));
   }
   // A named fault may change a lock's default settings, but not those of a scenario.
-  if (find_backend(request.lock) == nullptr &&
-      std::ranges::any_of(request.faults, find_named_fault)) {
+  if (find_backend(request.lock) == nullptr && !request.faults.empty()) {
     for (const Settings::Entry& entry : base.lock_settings.entries()) given.push_back(entry.name);
   }
   return given;
@@ -283,9 +281,8 @@ std::vector<std::string> kinds_of(const ScenarioRequest& request, const Scenario
   if (request.faults.size() != 1) return request.faults;
   if (request.faults.front() == no_faults) return {};
   const bool usual = request.faults.front() == default_faults_name;
-  if (usual && !server_groups_of(base).empty()) return cluster_fault_kinds();
   const bool trials = find_backend(request.lock) != nullptr && supports_default_faults(base);
-  return usual && (!trials || request.fault_every) ? fallback_fault_kinds() : request.faults;
+  return usual && (!trials || request.fault_every) ? fallback_faults(base) : request.faults;
 }
 
 }  // namespace
@@ -304,8 +301,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
       find_backend(as_typed.lock) == nullptr ? project_file_of(as_typed.lock) : ProjectFile();
   if (!project) return complain(project.error());
   ScenarioRequest request = with_project(as_typed, *project);
-  for (std::string& fault : request.faults) fault = resolve_fault_alias(fault);
-  request.faults = drawn_faults(request.faults);
+  std::ranges::replace(request.faults, std::string(name_of(FaultId::contention)), no_faults);
   Checked<Scenario> scenario = starting_point(request);
   if (!scenario) return complain(scenario.error());
   Checked<void> ok = apply(*scenario, request);

@@ -9,11 +9,12 @@
 #include "backends/backend.hpp"
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/layout.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
-#include "engine/fault_names.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/text/suggest.hpp"
 #include "formats/wording/plain.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "programs/workers/command.hpp"
 
@@ -60,10 +61,9 @@ std::string advice_for_name(const std::string& typed, const std::vector<std::str
 }
 
 std::string advice_for_fault(const std::string& typed) {
-  // The names come first, so that they win over an equally close kind.
-  std::vector<std::string> known = names_in(fault_table);
-  std::ranges::move(names_in(all_fault_kinds()), std::back_inserter(known));
-  std::ranges::move(all_fault_names(), std::back_inserter(known));
+  if (name_of_kind(typed, true) != name_of_kind(typed, false))
+    return fmt::format("use {} or {}", name_of_kind(typed, true), name_of_kind(typed, false));
+  std::vector<std::string> known = fault_names();
   known.emplace_back("default");
   return advice_for_name(typed, known, "faults");
 }

@@ -75,7 +75,7 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   TestedCell worst;
   bool is_open = false;
   for (const assess::Condition& condition : test.search.planned) {
-    if (!column.shows(condition.id)) continue;
+    if (!column.shows(name_of(condition.id))) continue;
     const std::string fault(condition.summary);
     is_open |= !test.search.has_tested(condition);
     TestedCell one{{.fault = {}, .result = LibraryResult::excludes}};
@@ -94,7 +94,7 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
     worst.cell.sentence = gap.forbids_pass() ? gap.text + ". " + gap.remedy
                                              : "no run with this fault could be checked";
   }
-  worst.cell.fault = column.code;
+  worst.cell.fault = column.name;
   worst.cell.seed = test.report.seed;
   worst.cell.runs = worst.cell.result == LibraryResult::absent ? 0 : 1;
   return worst;

@@ -4,27 +4,29 @@
 #include <string_view>
 #include <vector>
 
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 
 struct FaultColumn {
-  std::string_view code;              // the identifier in JSON and file names: "cut"
-  std::string_view name;              // the name in text: "partition"
+  std::string_view name;              // of its fault: "partition"
   std::string_view heading;           // completes "what happens when"
   reports::ResponsibleParty party{};  // who must handle a risk
   std::string_view remedy{};
+  std::string_view similar{};  // another fault that it shows
 
-  bool shows(FaultId fault) const { return fault_type(fault).aliases.library_column == code; }
+  bool shows(std::string_view fault) const {
+    return fault == name || (!fault.empty() && fault == similar);
+  }
   /// It needs a test of its own, against a cluster.
-  bool is_failover() const { return code == "failover"; }
+  bool is_failover() const { return name == name_of(FaultId::failover); }
 };
 
 using FaultColumns = std::vector<const FaultColumn*>;
 
 const std::vector<FaultColumn>& fault_columns();
-/// Accepts a column's code, its name, or the name of a fault that it shows. Otherwise returns null.
+/// The column that shows the fault with this name, or null.
 const FaultColumn* find_fault_column(std::string_view word);
 
 }  // namespace lockstep

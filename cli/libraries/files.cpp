@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/fault_table.hpp"
 #include "formats/scenario/toml.hpp"
 #include "reports/html/library_report.hpp"
 #include "reports/html/timeline.hpp"
@@ -20,9 +21,11 @@ using reports::LibraryRow;
 
 /// A library that already fails without faults gets one report, instead of one for each fault.
 bool needs_maintainer_report(const LibraryRow& row, const LibraryCell& cell) {
-  const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
+  const auto no_fault =
+      std::ranges::find(row.cells, name_of(FaultId::contention), &LibraryCell::fault);
   const bool fails_without_faults = no_fault != row.cells.end() && is_library_bug(*no_fault);
-  return is_library_bug(cell) && (!fails_without_faults || cell.fault == "none");
+  return is_library_bug(cell) &&
+         (!fails_without_faults || cell.fault == name_of(FaultId::contention));
 }
 
 reports::ReportedProgram program_of(const Library& library) {

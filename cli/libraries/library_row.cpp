@@ -18,7 +18,7 @@ namespace lockstep {
 using deployment::Library;
 
 reports::LibraryColumn column_of_table(const FaultColumn& column) {
-  return {std::string(column.code), std::string(column.heading), std::string(column.name),
+  return {std::string(column.name), std::string(column.heading), std::string(column.name),
           std::string(column.remedy)};
 }
 
@@ -48,7 +48,7 @@ void LibraryTester::run_tests(const Library& library, bool is_failover,
       .command = [&](std::uint64_t seed) { return command_for(library, columns_, seed); }};
   for (const FaultColumn* column : columns_) {
     for (const FaultType& fault : fault_table) {
-      if (!column->is_failover() && column->shows(fault.id)) job.faults.insert(fault.id);
+      if (!column->is_failover() && column->shows(fault.name)) job.faults.insert(fault.id);
     }
   }
   TerminalObserver observer(context_.terminal);

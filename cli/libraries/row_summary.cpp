@@ -9,11 +9,11 @@ namespace lockstep {
 namespace {
 
 std::string remedy_for(const FaultType& fault, const reports::LibraryRow& row) {
-  const std::string_view code = fault.aliases.library_column;
-  const auto cell = std::ranges::find(row.cells, code, &reports::LibraryCell::fault);
+  const FaultColumn* const column = find_fault_column(fault.name);
+  if (column == nullptr) return std::string(find_fault_column("pause")->remedy);
+  const auto cell = std::ranges::find(row.cells, column->name, &reports::LibraryCell::fault);
   const bool shows_risk = cell != row.cells.end() && is_failure(*cell) && !is_library_bug(*cell);
-  if (shows_risk) return cell->remedy;
-  return std::string(find_fault_column(code.empty() ? "pause" : code)->remedy);
+  return shows_risk ? cell->remedy : std::string(column->remedy);
 }
 
 void add_risk(const FaultType& fault, const TestReport& report, reports::LibraryRow& row) {

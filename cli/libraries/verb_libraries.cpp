@@ -12,7 +12,6 @@
 #include "cli/libraries/table_json.hpp"
 #include "cli/libraries/terminal_table.hpp"
 #include "cli/verbs.hpp"
-#include "engine/fault_names.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/wording/plain.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -76,7 +75,7 @@ LibraryTable empty_table(const Libraries& libraries, const FaultColumns& columns
     if (table.all_tried && !library->report.empty() && library->reported_version == found.version)
       row.confirmed_in = fmt::format("docs/bug-reports/{}.md", library->report);
     for (const FaultColumn* column : columns) {
-      row.cells.push_back({.fault = std::string(column->code)});
+      row.cells.push_back({.fault = std::string(column->name)});
     }
     table.rows.push_back(std::move(row));
   }
@@ -204,10 +203,7 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
     return wrong_usage("--resume needs an output directory", "--resume",
                        "add -o DIR, and use the same directory each time");
   }
-  const auto is_column = [](const std::string& name) { return find_fault_column(name) != nullptr; };
-  const auto columns = select_by_name(
-      fault_columns(), find_fault_column,
-      translate_faults(request.faults, &FaultAliases::library_column, is_column), "fault");
+  const auto columns = select_by_name(fault_columns(), find_fault_column, request.faults, "fault");
   if (!columns) return complain(columns.error());
   const auto all = load_requested(request);
   if (!all) return complain(all.error());

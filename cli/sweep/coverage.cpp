@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"

@@ -6,7 +6,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
+#include "findings/tolerance.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/decoding.hpp"

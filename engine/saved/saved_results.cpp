@@ -183,9 +183,9 @@ std::optional<TestJob> job_for_retired_finding(TestJob job, const TestReport& re
   job.has_only_saved_runs = false;
   SavedFindingResult result = report.saved.front();
   settle_saved_finding(saved, result, job, job.findings_without_run);
-  job.selection = selection_of(saved.notes.id);
+  job.selection = assess::selection_of(saved.notes.id);
   for (const Fault& fault : saved.trial.scenario.faults) {
-    if (saved.notes.is_bug) job.selection.risks.merge(selection_of(fault.kind).risks);
+    if (saved.notes.is_bug) job.selection.add_risks_of_kind(fault.kind);
   }
   job.selection.risks.insert(FaultId::contention);
   job.warnings.push_back(

@@ -4,13 +4,8 @@
 
 #include <algorithm>
 
-#include "engine/fault_names.hpp"
 
 namespace lockstep {
-
-bool names_risk(const std::string& entry, const std::string& risk) {
-  return entry == risk || std::ranges::count(faults_named(entry), risk, &FaultType::name) > 0;
-}
 
 std::string accepted_data_in(const std::string& id) {
   const std::string prefix = fmt::format("{}:", not_serializable_risk);
@@ -18,9 +13,7 @@ std::string accepted_data_in(const std::string& id) {
 }
 
 std::optional<std::string> acceptance_of(const Acceptance& accepted, const std::string& risk) {
-  const auto covers = [&](const std::string& id) {
-    return names_risk(id, risk) || id == all_risks;
-  };
+  const auto covers = [&](const std::string& id) { return id == risk || id == all_risks; };
   if (const auto exact = accepted.reasons.find(risk); exact != accepted.reasons.end())
     return exact->second;
   for (const auto& [id, reason] : accepted.reasons) {

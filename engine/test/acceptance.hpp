@@ -20,8 +20,6 @@ struct Acceptance {
   std::map<std::string, std::int64_t> margins{};  // by risk
 };
 
-/// The names of --faults also work as entries.
-bool names_risk(const std::string& entry, const std::string& risk);
 /// "stats.hits" for "not-serializable:stats.hits"; empty for any other identifier.
 std::string accepted_data_in(const std::string& id);
 /// The reason for which a risk is accepted, which is empty for a typed entry.

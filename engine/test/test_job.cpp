@@ -3,10 +3,9 @@
 #include <algorithm>
 
 #include "core/cancellation.hpp"
+#include "core/fault_table.hpp"
 #include "core/order.hpp"
-#include "engine/fault_names.hpp"
 #include "engine/named_scenarios.hpp"
-#include "findings/fault_table.hpp"
 #include "formats/scenario/program_options.hpp"
 #include "harness/assess/experiments/warm_up.hpp"
 #include "harness/catalog/defects.hpp"
@@ -47,30 +46,6 @@ void add_deployment_warnings(TestJob& job) {
 }
 
 }  // namespace
-
-assess::FaultSelection selection_of(const std::string& fault) {
-  assess::FaultSelection selection{
-      .is_all = false, .kinds = {fault}, .has_power_loss = fault == "power-loss"};
-  for (const FaultType* row : faults_named(fault)) {
-    // A late release is what a pause can lead to, and has no trial of its own.
-    selection.risks.emplace(row->id == FaultId::late_release ? FaultId::pause : row->id);
-  }
-  if (find_fault_kind(fault) != nullptr) {
-    // For a crash or a partition, that would select all faults of a cluster.
-    if (fault != name_of(FaultId::failover)) selection.risks.erase(FaultId::failover);
-  } else {
-    for (std::string& kind : translate_fault(fault, &FaultAliases::kinds))
-      selection.kinds.insert(std::move(kind));
-  }
-  for (const std::string& name : drawn_faults({fault})) {
-    const NamedFault* const named = find_named_fault(name);
-    for (const std::string& kind : kinds_behind(name)) {
-      if (named == nullptr || named->hits_client) selection.sides.emplace(kind, true);
-      if (named == nullptr || !named->hits_client) selection.sides.emplace(kind, false);
-    }
-  }
-  return selection;
-}
 
 void keep_setup_of_target(TestJob& job, bool is_scenario) {
   if (job.options.base.lock == worker_lock) {

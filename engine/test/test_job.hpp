@@ -95,9 +95,6 @@ TestJob test_job_of(Scenario base, std::string target);
 /// decided that.
 TestJob with_warm_up(TestJob job, std::function<bool()> should_stop);
 
-/// The conditions that one word of --faults selects.
-assess::FaultSelection selection_of(const std::string& fault);
-
 /// What the target's Compose file has that is not used, as sentences.
 std::vector<std::string> omissions_of(const Scenario& scenario);
 

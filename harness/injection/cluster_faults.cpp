@@ -219,14 +219,12 @@ const ClusterRecipe all_recipes[] = {
     {"clock-drift", "clock-drift", Target::servers, drift_clock},
     {"server-clock-jump", "clock-jump", Target::servers, jump_clock},
     {"client-crash", "crash", Target::client, crash_holder},
-    {"server-restart (torn writes)", "power-loss", Target::servers, tear_writes, nullptr, false,
-     true},
-    {"disk-error (failed syncs)", "disk-error", Target::servers, fail_syncs, nullptr, false, true},
-    {"disk-error (full)", "disk-error", Target::servers, fill_disk, nullptr, false, true},
-    {"membership", "membership", Target::servers, change_members, has_membership_commands, false,
-     true},
-    {"duplicate", "duplicate", Target::servers, duplicate_datagrams, nullptr, false, true},
-    {"reorder", "reorder", Target::servers, reorder_datagrams, nullptr, false, true},
+    {"server-restart (torn writes)", "power-loss", Target::servers, tear_writes},
+    {"disk-error (failed syncs)", "disk-error", Target::servers, fail_syncs},
+    {"disk-error (full)", "disk-error", Target::servers, fill_disk},
+    {"membership", "membership", Target::servers, change_members, has_membership_commands},
+    {"duplicate", "duplicate", Target::servers, duplicate_datagrams},
+    {"reorder", "reorder", Target::servers, reorder_datagrams},
 };
 
 /// An auxiliary group gets its turn in every fourth episode that is not about the leader.
@@ -262,16 +260,13 @@ std::pair<std::string, std::string> leader_and_other(const ClusterFacts& facts,
   return {leader, random.pick(others)};
 }
 
-bool selects_recipe(const std::string& name, const ClusterRecipe& recipe) {
-  const NamedFault* const named = find_named_fault(name);
-  if (named == nullptr) return name == recipe.kind;
-  // The recipes delay a server's links, but no particular message.
-  if (named->id == FaultId::delayed_write || named->id == FaultId::late_reply) return false;
-  return named->hits_client == (recipe.aim == Target::client) &&
-         std::ranges::count(kinds_behind(name), recipe.kind) > 0;
-}
-
 }  // namespace
+
+bool selects_recipe(std::string_view name, const ClusterRecipe& recipe) {
+  const FaultType* const named = find_named_fault(name);
+  if (named == nullptr) return name == recipe.kind;
+  return named->hits_client == (recipe.aim == Target::client) && named->uses(recipe.kind);
+}
 
 bool ClusterFacts::has_separate_clients() const {
   const ClusterLog log{.groups = groups};
@@ -290,7 +285,6 @@ ClusterFacts cluster_facts_of(const Scenario& scenario) {
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts) {
   std::vector<const ClusterRecipe*> recipes;
   for (const ClusterRecipe& recipe : all_recipes) {
-    if (recipe.needs_observation && !facts.was_observed) continue;
     if ((recipe.kind == FaultKindId::duplicate || recipe.kind == FaultKindId::reorder) &&
         !facts.uses_datagrams)
       continue;
@@ -301,14 +295,13 @@ std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts)
   return recipes;
 }
 
-std::vector<std::string> cluster_fault_kinds() {
-  std::vector<std::string> kinds;
-  for (const ClusterRecipe& recipe : all_recipes) {
-    if (recipe.needs_observation) continue;
-    const std::string_view name = name_of_kind(recipe.kind, recipe.aim == Target::client);
-    if (std::ranges::count(kinds, name) == 0) kinds.emplace_back(name);
+std::vector<std::string> cluster_fault_names(const Scenario& scenario) {
+  std::vector<std::string> names;
+  for (const ClusterRecipe* recipe : cluster_recipes_for(cluster_facts_of(scenario))) {
+    const std::string_view name = name_of_kind(recipe->kind, recipe->aim == Target::client);
+    if (std::ranges::count(names, name) == 0) names.emplace_back(name);
   }
-  return kinds;
+  return names;
 }
 
 void Episodes::add(const ClusterRecipe& recipe, Random& random, EpisodeStart start) {

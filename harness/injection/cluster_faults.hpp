@@ -50,8 +50,6 @@ struct ClusterRecipe {
   std::vector<Fault> (*make)(const EpisodeTarget& target, Random& random);
   bool (*fits)(const ServerGroup& group) = nullptr;  // If it is null, every group fits.
   bool must_be_first = false;
-  /// `sweep` does not use it, so that its seeds keep their meaning.
-  bool needs_observation = false;
 };
 
 // The summaries of the recipes that replace a dead leader.
@@ -60,8 +58,9 @@ constexpr std::string_view lagging_failover_recipe = "failover (lagging follower
 
 /// The recipes that fit at least one group, with the most productive first.
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts);
-/// The kinds of all recipes.
-std::vector<std::string> cluster_fault_kinds();
+/// The names of --faults that select all recipes that fit.
+std::vector<std::string> cluster_fault_names(const Scenario& scenario);
+bool selects_recipe(std::string_view name, const ClusterRecipe& recipe);
 
 /// When an episode begins.
 enum class EpisodeStart : std::uint8_t {

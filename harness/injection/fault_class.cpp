@@ -10,36 +10,72 @@ namespace lockstep {
 const std::vector<FaultClass>& all_fault_classes() {
   using namespace aim;
   static const std::vector<FaultClass> all{
-      {"0", "no faults; only the order of events varies", calm, several_held},
-      {"W", "the work takes longer than the lease", overlong_work, hold_filled_its_lease},
-      {"G", "a client is paused for longer than the lease", pause_client, fault_met_hold},
-      {"C", "a client crashes", crash_client, fault_met_hold},
-      {"Rf", "a server restarts and keeps its state", restart_server, fault_met_hold},
-      {"Rn", "a server restarts and loses some or all of its state", lose_server_state,
-       fault_met_hold, ToleratedBy::consensus_groups},
-      {"Fo", "a replica or a new leader takes over", fail_over, fault_met_hold,
-       ToleratedBy::redundant_locks},
-      {"J+", "a server's wall clock jumps forward", server_jumps_ahead, fault_met_hold,
-       ToleratedBy::consensus_groups},
-      {"J-", "a server's wall clock jumps back", server_jumps_back, fault_met_hold},
-      {"Jc", "a client's wall clock jumps", client_jumps, fault_met_hold},
-      {"d", "clocks drift within the allowed bound", drift_within, fault_met_hold},
-      {"D", "clocks drift beyond the allowed bound", drift_beyond, fault_met_hold,
-       ToleratedBy::nobody},
-      {"Ps", "a client is partitioned from the lock service", cut_client_off, fault_met_hold},
-      {"Pa", "requests arrive, but replies are lost", lose_replies, fault_met_hold},
-      {"S", "messages are delayed by less than the lease", delay_messages, fault_met_hold},
-      {"X", "packets are lost, and the client library retries", lose_packets, fault_met_hold},
-      {"T", "a client waits for a reply for longer than the lease", late_reply,
-       acquire_outlasted_lease},
-      {"E", "a write is delayed on its way to the resource", late_effect, fault_met_hold},
+      {"contention", "no faults; only the order of events varies", calm, several_held,
+       FaultId::contention},
+      {"long-work", "the work takes longer than the lease", overlong_work, hold_filled_its_lease,
+       FaultId::long_work},
+      {"pause", "a client is paused for longer than the lease", pause_client, fault_met_hold,
+       FaultId::pause},
+      {"client-crash", "a client crashes", crash_client, fault_met_hold, FaultId::client_crash},
+      {"server-restart", "a server restarts and keeps its state", restart_server, fault_met_hold,
+       FaultId::server_restart},
+      {"state-loss", "a server restarts and loses some or all of its state", lose_server_state,
+       fault_met_hold, FaultId::state_loss, ToleratedBy::consensus_groups},
+      {"failover", "a replica or a new leader takes over", fail_over, fault_met_hold,
+       FaultId::failover, ToleratedBy::redundant_locks},
+      {"server-clock-forward", "a server's wall clock jumps forward", server_jumps_ahead,
+       fault_met_hold, FaultId::server_clock_jump, ToleratedBy::consensus_groups},
+      {"server-clock-back", "a server's wall clock jumps back", server_jumps_back, fault_met_hold,
+       FaultId::server_clock_jump},
+      {"client-clock-jump", "a client's wall clock jumps", client_jumps, fault_met_hold,
+       FaultId::client_clock_jump},
+      {"small-drift", "clocks drift within the allowed bound", drift_within, fault_met_hold,
+       FaultId::clock_drift},
+      {"large-drift", "clocks drift beyond the allowed bound", drift_beyond, fault_met_hold,
+       FaultId::clock_drift, ToleratedBy::nobody},
+      {"partition", "a client is partitioned from the lock service", cut_client_off, fault_met_hold,
+       FaultId::partition},
+      {"one-way-partition", "requests arrive, but replies are lost", lose_replies, fault_met_hold,
+       FaultId::partition},
+      {"message-delay", "messages are delayed by less than the lease", delay_messages,
+       fault_met_hold, FaultId::message_delay},
+      {"packet-loss", "packets are lost, and the client library retries", lose_packets,
+       fault_met_hold, FaultId::packet_loss},
+      {"late-reply", "a client waits for a reply for longer than the lease", late_reply,
+       acquire_outlasted_lease, FaultId::late_reply},
+      {"delayed-write", "a write is delayed on its way to the resource", late_effect,
+       fault_met_hold, FaultId::delayed_write},
   };
   return all;
 }
 
-const FaultClass* find_fault_class(std::string_view code) {
+// TEMPORARY begin
+std::string_view old_code_of(std::string_view name) {
+  if (name == "contention") return "0";
+  if (name == "long-work") return "W";
+  if (name == "pause") return "G";
+  if (name == "client-crash") return "C";
+  if (name == "server-restart") return "Rf";
+  if (name == "state-loss") return "Rn";
+  if (name == "failover") return "Fo";
+  if (name == "server-clock-forward") return "J+";
+  if (name == "server-clock-back") return "J-";
+  if (name == "client-clock-jump") return "Jc";
+  if (name == "small-drift") return "d";
+  if (name == "large-drift") return "D";
+  if (name == "partition") return "Ps";
+  if (name == "one-way-partition") return "Pa";
+  if (name == "message-delay") return "S";
+  if (name == "packet-loss") return "X";
+  if (name == "late-reply") return "T";
+  if (name == "delayed-write") return "E";
+  if (name == "fairness") return "FIFO";
+  return "";
+}
+// TEMPORARY end
+const FaultClass* find_fault_class(std::string_view name) {
   for (const FaultClass& fault_class : all_fault_classes()) {
-    if (fault_class.code == code) return &fault_class;
+    if (fault_class.name == name) return &fault_class;
   }
   return nullptr;
 }

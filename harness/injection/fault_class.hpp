@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/fault_table.hpp"
 #include "core/outcome.hpp"
 #include "core/random.hpp"
 
@@ -28,18 +29,21 @@ enum class ToleratedBy : std::uint8_t {
 /// Changes a fault-free Scenario so that a fault is likely to occur while the lock is held.
 using Aim = void (*)(Scenario& scenario, const Backend& backend, Random& random);
 
+std::string_view old_code_of(std::string_view name);  // TEMPORARY
 struct FaultClass {
-  std::string_view code;     // the column name in the matrix, such as "G"
+  std::string_view name;     // of its column in the matrix, such as "small-drift"
   std::string_view summary;  // one line
   Aim aim = nullptr;
   /// Whether the fault occurred while the lock was held. If not, the run tested nothing.
   bool (*met)(const Outcome& outcome) = nullptr;
+  FaultId fault = FaultId::contention;  // Its name selects the column too.
   ToleratedBy tolerated_by = ToleratedBy::all_locks;
+  std::string_view code = old_code_of(name);  // TEMPORARY
 };
 
 const std::vector<FaultClass>& all_fault_classes();
-/// Returns null if the code is unknown.
-const FaultClass* find_fault_class(std::string_view code);
+/// Returns null if the name is unknown.
+const FaultClass* find_fault_class(std::string_view name);
 
 /// Conditions that some runs need in addition to their fault.
 struct RunConditions {

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "backends/backend.hpp"
+#include "core/fault_kinds.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -17,26 +18,6 @@ Fault draw_among(const std::vector<std::string>& nodes, std::string_view kind, R
                  Cluster cluster, Duration within) {
   cluster.clients = cluster.servers = nodes;
   return find_fault_kind(kind)->draw(random, cluster, within);
-}
-
-Fault draw_client_pause(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.clients, "pause", random, cluster, within);
-}
-
-Fault draw_server_pause(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.servers, "pause", random, cluster, within);
-}
-
-Fault draw_client_crash(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.clients, "crash", random, cluster, within);
-}
-
-Fault draw_client_jump(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.clients, "clock-jump", random, cluster, within);
-}
-
-Fault draw_server_jump(Random& random, const Cluster& cluster, Duration within) {
-  return draw_among(cluster.servers, "clock-jump", random, cluster, within);
 }
 
 Fault draw_server_restart(Random& random, const Cluster& cluster, Duration within) {
@@ -77,6 +58,12 @@ Fault draw_late_reply(Random& random, const Cluster& cluster, Duration within) {
   return draw_late_message({server, client}, random, cluster, within);
 }
 
+Fault draw_late_release(Random& random, const Cluster& cluster, Duration within) {
+  Fault delay = draw_late_reply(random, cluster, within);
+  std::ranges::reverse(delay.targets);
+  return delay;
+}
+
 Fault draw_message_delay(Random& random, const Cluster& cluster, Duration within) {
   Cluster without_resources = cluster;
   without_resources.resources.clear();
@@ -97,20 +84,21 @@ Fault draw_sql_timeout(Random& random, const Cluster& cluster, Duration within) 
   return error;
 }
 
-constexpr NamedFault named_faults[] = {
-    {FaultId::pause, true, draw_client_pause},
-    {FaultId::client_crash, true, draw_client_crash},
-    {FaultId::client_clock_jump, true, draw_client_jump},
-    {FaultId::sql_error, true, draw_sql_conflict},
-    {FaultId::sql_timeout, true, draw_sql_timeout},
-    {FaultId::server_pause, false, draw_server_pause},
-    {FaultId::server_restart, false, draw_server_restart},
-    {FaultId::server_clock_jump, false, draw_server_jump},
-    {FaultId::server_partition, false, draw_server_partition},
-    {FaultId::failover, false, nullptr},
-    {FaultId::delayed_write, false, draw_delayed_write},
-    {FaultId::late_reply, false, draw_late_reply},
-    {FaultId::message_delay, false, draw_message_delay},
+struct OwnDraw {
+  FaultId id;
+  decltype(FaultKind::draw) draw;
+};
+
+/// The other names are their main kind, on a client or on a server.
+constexpr OwnDraw own_draws[] = {
+    {FaultId::sql_error, draw_sql_conflict},
+    {FaultId::sql_timeout, draw_sql_timeout},
+    {FaultId::server_restart, draw_server_restart},
+    {FaultId::server_partition, draw_server_partition},
+    {FaultId::delayed_write, draw_delayed_write},
+    {FaultId::late_reply, draw_late_reply},
+    {FaultId::late_release, draw_late_release},
+    {FaultId::message_delay, draw_message_delay},
 };
 
 void restore_given(Settings& settings, const Settings& base,
@@ -131,28 +119,46 @@ bool allows_failover(DrawOptions options) {
 
 }  // namespace
 
-const NamedFault* find_named_fault(std::string_view name) {
-  const auto* const found =
-      std::ranges::find(named_faults, name, [](const NamedFault& one) { return name_of(one.id); });
-  if (found == std::end(named_faults)) return nullptr;
-  const bool is_plugins =
-      find_fault_kind(name) != nullptr && fault_type(found->id).aliases.kinds != name;
-  return is_plugins ? nullptr : found;
+std::vector<std::string> fault_names() {
+  std::vector<std::string> names;
+  for (const FaultType& row : fault_table) names.emplace_back(row.name);
+  for (const FaultKind& kind : all_fault_kinds()) {
+    if (find_fault_type(name_of_kind(kind.name, true)) == nullptr) names.emplace_back(kind.name);
+  }
+  return names;
 }
 
-std::vector<std::string> kinds_behind(const std::string& name) {
-  const NamedFault* const named = find_named_fault(name);
-  if (named == nullptr) return {name};
-  std::vector<std::string> kinds;
-  for (const auto kind : std::views::split(fault_type(named->id).aliases.kinds, ','))
-    kinds.emplace_back(kind.begin(), kind.end());
-  return kinds;
+bool is_fault_name(std::string_view word) {
+  return std::ranges::count(fault_names(), word) > 0;
+}
+
+const FaultType* find_named_fault(std::string_view name) {
+  const FaultType* const row = find_fault_type(name);
+  if (row == nullptr) return nullptr;
+  if (row->kinds.front() != name) return find_fault_kind(name) == nullptr ? row : nullptr;
+  const bool is_narrower = name_of_kind(name, !row->hits_client) != name ||
+                           std::ranges::count(own_draws, row->id, &OwnDraw::id) > 0;
+  return is_narrower ? row : nullptr;
+}
+
+std::string_view kind_behind(std::string_view name) {
+  const FaultType* const named = find_named_fault(name);
+  return named == nullptr ? name : named->kinds.front();
+}
+
+Fault draw_fault(std::string_view name, Random& random, const Cluster& cluster, Duration within) {
+  const FaultType* const named = find_named_fault(name);
+  if (named == nullptr) return find_fault_kind(name)->draw(random, cluster, within);
+  const auto* const own = std::ranges::find(own_draws, named->id, &OwnDraw::id);
+  if (own != std::end(own_draws)) return own->draw(random, cluster, within);
+  return draw_among(named->hits_client ? cluster.clients : cluster.servers, named->kinds.front(),
+                    random, cluster, within);
 }
 
 std::string why_impossible(const DrawOptions& options, const std::string& name) {
   const Scenario& base = options.base;
-  std::string harmless = harmless_to(base, kinds_behind(name).front());
-  const NamedFault* const named = find_named_fault(name);
+  std::string harmless = harmless_to(base, kind_behind(name));
+  const FaultType* const named = find_named_fault(name);
   if (!harmless.empty() || named == nullptr || named->hits_client) return harmless;
   if (!server_groups_of(base).empty()) return {};
   const std::size_t servers = node_names(base).servers.size();
@@ -163,7 +169,7 @@ std::string why_impossible(const DrawOptions& options, const std::string& name) 
   }
   if (named->id == FaultId::server_partition && servers < 2)
     return "server-partition needs at least two servers";
-  const bool hits_link = fault_type(named->id).aliases.kinds == "message-delay";
+  const bool hits_link = named->id == FaultId::message_delay;
   return servers > 0 || hits_link ? "" : fmt::format("{} needs a server, but there is none", name);
 }
 
@@ -184,8 +190,8 @@ void prepare_for_named_faults(Scenario& scenario, const DrawOptions& options, Ra
       !is_named(FaultId::failover))
     return;
   Settings& lock = scenario.lock_settings;
-  // A restart keeps the state. A `crash` or a `power-loss` shows what the usual settings lose.
-  if (is_named(FaultId::server_restart) && !has("crash") && !has("power-loss")) {
+  // A restart keeps the state. A `power-loss` shows what the usual settings lose.
+  if (is_named(FaultId::server_restart) && !has("power-loss")) {
     aim::put_if_there(lock, "persistence", std::string("aof"));
     aim::put_if_there(lock, "appendfsync", std::string("always"));
   }

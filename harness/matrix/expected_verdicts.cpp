@@ -117,7 +117,7 @@ class VerdictsFile {
     return explained;
   }
 
-  /// Codes of columns; `extra` takes those for fencing and fairness, too.
+  /// Names of columns; `extra` takes those for fencing and fairness, too.
   std::vector<std::string> faults_of(const toml::table& table, bool extra) const {
     const toml::array* faults = table["faults"].as_array();
     if (faults == nullptr) refuse(table.source(), "\"faults\" is missing");
@@ -127,7 +127,7 @@ class VerdictsFile {
       const std::string& code = codes.back();
       const bool known =
           find_fault_class(code) != nullptr ||
-          (extra && (code == "fence-writes" || code == "fence-all" || code == "FIFO"));
+          (extra && (code == "fence-writes" || code == "fence-all" || code == "fairness"));
       if (!known) refuse(node.source(), fmt::format("there is no column \"{}\"", code));
     }
     return codes;

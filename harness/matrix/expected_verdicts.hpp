@@ -14,7 +14,7 @@ namespace lockstep {
 
 /// Where careful simulation shows otherwise than the sources say, and why we believe it.
 struct Correction {
-  std::vector<std::string> faults;  // codes of fault classes
+  std::vector<std::string> faults;  // names of fault classes
   std::string expected;             // the code that we expect instead
   std::string why;
   std::uint64_t hunt = 0;  // runs in which a rare one shows; 0: as many as for any other
@@ -22,7 +22,7 @@ struct Correction {
 
 /// One run that shows how a lock breaks, and what its explanation has to name.
 struct Explained {
-  std::string fault;  // code of a fault class; empty: the lock does not break
+  std::string fault;  // name of a fault class; empty: the lock does not break
   std::uint64_t seed = 0;
   std::string assumption;  // findings/diagnosis/assumption.hpp
   std::string decisive;    // what sort of event broke it: "expired", "pause", ...
@@ -30,7 +30,7 @@ struct Explained {
 
 /// Cells whose bug takes more clients than two by its nature.
 struct NeededClients {
-  std::vector<std::string> faults;  // codes of fault classes
+  std::vector<std::string> faults;  // names of fault classes
   std::int64_t clients = 0;
   std::string why;
 };
@@ -47,8 +47,8 @@ struct ExpectedRow {
   ResourcePolicy resource{};       // under which the row is measured
   std::string workload;            // by which, if not by the usual one
   /// Under fence-writes, where a fault breaks exclusion: "f" an update can be lost, "ok" it can't,
-  /// "d" a holder with a live grant is refused; "ok, Rn Fo: f" under some faults. Else why not to
-  /// ask.
+  /// "d" a holder with a live grant is refused; "ok, state-loss failover: f" under some faults.
+  /// Else why not to ask.
   std::string fence_writes;
   std::string fence_all;  // the same under fence-all, with "F"
   std::string fifo;       // "yes", "yes*": broken under some fault, "no": not claimed

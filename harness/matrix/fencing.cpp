@@ -11,7 +11,7 @@ namespace {
 
 using Classes = std::vector<const FaultClass*>;
 
-/// "ok, Rn Fo: F": a code, and another one under some of the faults.
+/// "ok, state-loss failover: F": a code, and another one under some of the faults.
 struct FencingCode {
   std::string code;
   std::string but_code;
@@ -40,7 +40,7 @@ Classes breaking_classes(const Backend& backend, const ExpectedRow& row, const C
   Classes classes;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const FaultClass& fault_class = all_fault_classes()[i];
-    const Correction* better = row.correction_on(fault_class.code);
+    const Correction* better = row.correction_on(fault_class.name);
     const std::string& expected = better == nullptr ? row.cells[i] : better->expected;
     const bool breaks = expected.find_first_of("Vvb") != std::string::npos;
     const bool left_out = std::find(but.begin(), but.end(), &fault_class) != but.end();
@@ -130,7 +130,7 @@ MatrixCell measure_fencing(const Backend& backend, const ExpectedRow& row, Resou
   for (const FaultClass* fault_class : code.but) {
     if (!can_strike(*fault_class, backend)) continue;
     but.push_back(fault_class);
-    names += std::string(fault_class->code) + " ";
+    names += std::string(fault_class->name) + " ";
   }
   if (but.empty()) return cell;
   measure_code(cell, backend, row, but, code.but_code, options);
@@ -141,13 +141,13 @@ MatrixCell measure_fencing(const Backend& backend, const ExpectedRow& row, Resou
 
 MatrixCell measure_fairness(const Backend& backend, const ExpectedRow& row,
                             const MatrixOptions& options) {
-  MatrixCell cell = blank_cell(row, "FIFO", row.fifo);
+  MatrixCell cell = blank_cell(row, "fairness", row.fifo);
   if (!cell.expected.starts_with("yes")) {
     cell.observed = cell.expected;  // it claims no order
     cell.agrees = !backend.claims.fifo;
     return cell;
   }
-  const FaultClass& calm = *find_fault_class("0");
+  const FaultClass& calm = *find_fault_class("contention");
   const ScenarioOf in_calm = [&](std::uint64_t seed) {
     return aimed_scenario(backend, calm, row.resource, seed, {});
   };

@@ -55,14 +55,14 @@ std::optional<std::uint64_t> seed_of_worst(const SweepResult& result) {
 
 /// Nothing may go wrong in this column of the row: there it is a correct lock.
 bool must_stay_quiet(const Backend& backend, const ExpectedRow& row, std::size_t column) {
-  const std::string& name = matrix_columns()[column].code;
+  const std::string& name = matrix_columns()[column].name;
   const Correction* better = row.correction_on(name);
   const auto expected = [&](const std::string& sources) {
     return better == nullptr ? sources : better->expected;
   };
   if (name == "fence-writes") return expected(row.fence_writes) == "ok";
   if (name == "fence-all") return expected(row.fence_all) == "ok";
-  if (name == "FIFO") return expected(row.fifo) == "yes";
+  if (name == "fairness") return expected(row.fifo) == "yes";
   return can_strike(all_fault_classes()[column], backend) &&
          violations_in(expected(row.cells[column])).empty();
 }
@@ -71,7 +71,7 @@ MatrixCell blank_cell(const ExpectedRow& row, std::size_t column) {
   MatrixCell cell;
   cell.lock = row.lock;
   cell.group = row.group;
-  cell.fault = std::string(all_fault_classes()[column].code);
+  cell.fault = std::string(all_fault_classes()[column].name);
   cell.sources = row.cells[column];
   cell.expected = cell.sources;
   cell.source = row.source;
@@ -87,7 +87,7 @@ MatrixCell left_out(const ExpectedRow& row, std::size_t column) {
   MatrixCell cell;
   cell.lock = row.lock;
   cell.group = row.group;
-  cell.fault = matrix_columns()[column].code;
+  cell.fault = matrix_columns()[column].name;
   cell.resource = row.resource;
   cell.agrees = cell.enough = true;
   return cell;
@@ -171,7 +171,7 @@ RunConditions circumstances_of(const ExpectedRow& row, std::string_view expected
 }
 
 bool can_strike(const FaultClass& fault_class, const Backend& backend) {
-  return fault_class.code != "Fo" || backend.fail_over != nullptr;
+  return fault_class.name != "failover" || backend.fail_over != nullptr;
 }
 
 SweepResult hunt(const ScenarioOf& scenario_of, const MatrixOptions& options, std::uint64_t runs,
@@ -215,7 +215,7 @@ std::vector<MatrixCell> measure_matrix(const MatrixOptions& options,
     const Backend* backend = find_backend(row.lock);
     if (backend == nullptr || !wanted(options.locks, row.lock)) continue;
     for (std::size_t i = 0; i < matrix_columns().size(); ++i) {
-      const std::string& column = matrix_columns()[i].code;
+      const std::string& column = matrix_columns()[i].name;
       if (!wanted(options.faults, column)) continue;
       if (options.quiet_only && !must_stay_quiet(*backend, row, i)) {
         cells.push_back(left_out(row, i));

@@ -28,7 +28,7 @@ struct MatrixOptions {
 struct MatrixCell {
   std::string lock;
   std::string group;          // of locks, as the row's file is named
-  std::string fault;          // code of the class
+  std::string fault;          // name of the column
   std::string sources;        // what they say: "V", ".", "Vl", ...; a digit is a footnote
   std::string expected;       // the same, or what we know better
   std::string source;         // who says so

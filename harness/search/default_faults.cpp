@@ -5,15 +5,14 @@
 
 #include "backends/backend.hpp"
 #include "harness/injection/aim.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "harness/injection/long_holds.hpp"
 #include "harness/matrix/cell.hpp"
+#include "harness/run.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
 namespace {
-
-constexpr std::string_view client_clock_jumps = "Jc";
-constexpr std::string_view slight_drift = "d";
 
 /// Returns the faults that correct locks of this kind tolerate, but that are not in the matrix.
 std::vector<FaultClass> extra_fault_classes(const Backend& backend) {
@@ -135,9 +134,12 @@ bool supports_default_faults(const Scenario& base) {
   return backend.guests == nullptr && base.lock_settings.contains(backend.lease);
 }
 
-std::vector<std::string> fallback_fault_kinds() {
-  return {"pause",         "server-pause", "crash",      "partition",
-          "delayed-write", "late-reply",   "packet-loss"};
+std::vector<std::string> fallback_faults(const Scenario& base) {
+  if (!server_groups_of(base).empty()) return cluster_fault_names(base);
+  if (node_names(base).servers.empty())
+    return {"pause", "client-crash", "partition", "delayed-write", "packet-loss"};
+  return {"pause",         "server-pause", "client-crash", "server-restart", "partition",
+          "delayed-write", "late-reply",   "late-release", "packet-loss"};
 }
 
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) {
@@ -168,10 +170,10 @@ Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) 
                                       ? options.base.resource
                                       : resource_for(backend, circumstances.workload, random);
   Scenario scenario = aimed_scenario(backend, chosen, resource, seed, circumstances);
-  if (chosen.code == client_clock_jumps && random.below(2) == 0) {
+  if (chosen.name == "client-clock-jump" && random.below(2) == 0) {
     aim::set_clock_back_during_hold(scenario);
   }
-  if (chosen.code == slight_drift && backend.claims.checks_lease) {
+  if (chosen.name == "small-drift" && backend.claims.checks_lease) {
     aim::drift_clocks_during_hold(scenario);
   }
   given.apply_to(scenario);

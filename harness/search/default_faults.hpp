@@ -15,7 +15,7 @@
 namespace lockstep {
 
 /// The name of the default fault set in a list of faults.
-inline constexpr std::string_view default_faults_name = "usual";
+inline constexpr std::string_view default_faults_name = "default";
 
 /// Whether the options select the default fault set.
 bool uses_default_faults(const DrawOptions& options);
@@ -23,7 +23,11 @@ bool uses_default_faults(const DrawOptions& options);
 /// Whether the default fault set applies: the lock is simulated and has a lease setting.
 bool supports_default_faults(const Scenario& base);
 /// The fault kinds to choose from at random if the default fault set does not apply.
-std::vector<std::string> fallback_fault_kinds();
+std::vector<std::string> fallback_faults(const Scenario& base);
+inline std::vector<std::string> fallback_fault_kinds() {
+  return {"pause",         "server-pause", "client-crash", "server-restart", "partition",
+          "delayed-write", "late-reply",   "late-release", "packet-loss"};
+}  // TEMPORARY
 
 /// Generates the scenario for one seed. Values in DrawOptions::given are copied from the base.
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed);

@@ -8,8 +8,8 @@
 
 #include "backends/backend.hpp"
 #include "checker/damage.hpp"
+#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
-#include "findings/fault_table.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
 
@@ -97,10 +97,10 @@ class Placing {
     if (wanted("message-delay") &&
         (goes(names_.servers, names_.clients) || goes(names_.clients, names_.servers)))
       delay(lease_ / 6);
-    if (wanted(is_write                            ? "delayed-write"
-               : is_of_servers                     ? "server-partition"
-               : is_in(names_.clients, point.node) ? "late-release"
-                                                   : "late-reply"))
+    const bool is_request = is_in(names_.clients, point.node);
+    const char* late = is_request ? "late-release" : "late-reply";
+    if (is_in(names_.resources, point.node)) late = "long-work";
+    if (wanted(is_write ? "delayed-write" : is_of_servers ? "server-partition" : late))
       delay(lease_ * 3);
     if (wanted(is_of_servers ? "server-partition" : "partition")) {
       put(faults, point, "partition", lease_ * 2);
@@ -299,7 +299,8 @@ const std::vector<ExhaustKind>& exhaustive_kinds() {
       {"server-partition", "a link between servers is blocked or slow for 2 leases"},
       {"delayed-write", "a request for the data is delayed by 1.5 to 3 leases"},
       {"late-release", "a request for the lock is delayed by 1.5 to 3 leases"},
-      {"late-reply", "a reply is delayed by 1.5 to 3 leases"},
+      {"late-reply", "a server's reply is delayed by 1.5 to 3 leases"},
+      {"long-work", "the resource's reply is delayed by 1.5 to 3 leases"},
       {"message-delay", "a message is delayed by up to 1/6 lease", false},
   };
   return all;

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
 #include "formats/wording/plain.hpp"
 #include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_renderers.hpp"

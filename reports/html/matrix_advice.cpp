@@ -68,7 +68,7 @@ LockUse use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
   LockUse with_fencing = row.has_tokens ? LockUse::fencing_not_shown : LockUse::no_tokens;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const MatrixPageCell& cell = row.cells[i];
-    const std::string& column = matrix.columns[i].code;
+    const std::string& column = matrix.columns[i].name;
     const MatrixResult result = matrix_result(cell);
     // If the lock's sources disagree, passing runs are not enough to recommend it.
     const bool passed = result.words == "ok" && cell.enough && cell.why.empty();
@@ -76,7 +76,7 @@ LockUse use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     if (column == "fence-all" && result.worst.severity != Severity::fine) {
       with_fencing = LockUse::fencing_fails;
     }
-    if (column.starts_with("fence-") || column == "FIFO") continue;
+    if (column.starts_with("fence-") || column == "fairness") continue;
     worst = std::max(worst, result.worst.severity);
     two_holders = two_holders || cell.observed.starts_with('V');
   }

@@ -35,7 +35,7 @@ TemplateData cell_of(const MatrixPage& matrix, const MatrixPageRow& row, std::si
 std::vector<TemplateData> columns_of(const MatrixPage& matrix) {
   std::vector<TemplateData> shown;
   for (const MatrixPageColumn& column : matrix.columns) {
-    shown.push_back({{"code", column.code}, {"name", column.name}, {"summary", column.summary}});
+    shown.push_back({{"name", column.name}, {"summary", column.summary}});
   }
   return shown;
 }

@@ -10,7 +10,6 @@
 namespace lockstep::reports {
 
 struct MatrixPageColumn {
-  std::string code;     // "G"
   std::string name;     // "pause"
   std::string summary;  // "a client is paused for longer than the lease"
 };

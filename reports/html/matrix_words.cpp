@@ -33,7 +33,7 @@ constexpr auto all_matrix_words = std::to_array<MatrixWord>({
 /// Returns nothing if the code says nothing about mutual exclusion or fencing.
 std::string_view safety_word(const MatrixPageCell& cell) {
   std::string codes = cell.observed;
-  // In "ok, Rn Fo: F", the letters between the two results name faults.
+  // In "ok, state-loss failover: F", the letters between the two results name faults.
   if (const std::size_t comma = codes.find(','); comma != std::string::npos) {
     codes.erase(comma, codes.find(':') - comma);
   }

@@ -38,7 +38,7 @@ for verb in odds envelope; do
   (cd "$folder/campaign" && "$lockstep" ${words#lockstep } -q >/dev/null)
 done
 rm -rf "${folder:?}/matrix"
-"$lockstep" matrix --locks redis-setpx,zk-seq,pg-for-update --faults 0,G,C,fence-all --runs 5 -q \
+"$lockstep" matrix --locks redis-setpx,zk-seq,pg-for-update --faults contention,pause,client-crash,fence-all --runs 5 -q \
   -o "$folder/matrix" >/dev/null || [[ $? -lt 64 ]]
 # Where ./dev playground was before; its tests are skipped otherwise.
 "$lockstep" playground -o "$folder/playground.html" >/dev/null 2>&1 || rm -f "$folder/playground.html"

@@ -60,8 +60,8 @@ TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
 }
 
 TEST_F(NoFalsePass, OtherSearchesDoNotPassAnUntestedProperty) {
-  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--max-faults", "1", "--faults", "crash",
-                           "--property", "token-order"})
+  EXPECT_EQ(lockstep_with({"exhaust", "redis-setpx", "--max-faults", "1", "--faults",
+                           "client-crash", "--property", "token-order"})
                 .code,
             ExitCode::undecided);
   EXPECT_EQ(lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",

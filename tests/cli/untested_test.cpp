@@ -50,7 +50,7 @@ TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {
 
 TEST_F(Untested, AMatrixWithoutCellsIsUndecided) {
   EXPECT_EQ(
-      lockstep_with({"matrix", "--locks", "redis-setpx", "--faults", "G", "--quiet-only"}).code,
+      lockstep_with({"matrix", "--locks", "redis-setpx", "--faults", "pause", "--quiet-only"}).code,
       ExitCode::undecided);
 }
 

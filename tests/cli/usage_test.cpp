@@ -79,8 +79,9 @@ TEST(Usage, AListByCommasIsOneWordAndNamesSomething) {
   const Ran none = lockstep_with({"sweep", "redis-setpx", "--faults", ",", "--runs", "2"});
   EXPECT_EQ(none.code, ExitCode::usage);
   expect_cli_golden("usage/empty_list", none.err);
-  const Ran before = lockstep_with({"sweep", "--faults", "pause,crash", "--faults=clock-jump",
-                                    "redis-setpx", "--runs", "2", "--json", "-q"});
+  const Ran before =
+      lockstep_with({"sweep", "--faults", "pause,client-crash", "--faults=server-clock-jump",
+                     "redis-setpx", "--runs", "2", "--json", "-q"});
   EXPECT_THAT(before.out, HasSubstr("\"lock\": \"redis-setpx\""));
   EXPECT_THAT(before.out, HasSubstr("\"pause\""));
   EXPECT_THAT(before.out, HasSubstr("\"clock-jump\""));
@@ -97,7 +98,7 @@ TEST(Usage, EachMistakeIsNamedWithANextStep) {
   for (const char* line :
        {"--json", "--seed 1 run redlock", "run redlock --seed", "run redlock extra",
         "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-paus",
-        "run redlock --faults default,crash", "run redlock --set colour=red",
+        "run redlock --faults default,client-crash", "run redlock --set colour=red",
         "run zk-seq --set sesion=5s", "exhaust redlock --max-faults 9", "lesson --all the-herd",
         "envelope redlock --x pause=0..1s", "completion csh"}) {
     const Ran ran = lockstep_with(split_at(line, " "));

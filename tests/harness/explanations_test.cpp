@@ -26,7 +26,7 @@ using tests::StoryChecker;
 
 bool breaks(const ExpectedRow& row) {
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
-    const Correction* better = row.correction_on(all_fault_classes()[i].code);
+    const Correction* better = row.correction_on(all_fault_classes()[i].name);
     const std::string& cell = better == nullptr ? row.cells[i] : better->expected;
     if (cell.find_first_of("VvbL") != std::string::npos) return true;
   }
@@ -91,7 +91,7 @@ TEST(Explanations, SLOW_AreTrueOfWhateverBreaks) {
         const auto story = first_violation(outcome);
         if (!story) continue;
         ++told;
-        SCOPED_TRACE(fmt::format("{} under {}, seed {}, {}", row.lock, fault.code, seed,
+        SCOPED_TRACE(fmt::format("{} under {}, seed {}, {}", row.lock, fault.name, seed,
                                  outcome.verdicts[story->verdict].property));
         EXPECT_FALSE(story->why.empty());
         EXPECT_TRUE(story->decisive) << story->why;

@@ -12,7 +12,7 @@ namespace {
 
 SweepResult pauses_under(ResourcePolicy policy, std::string_view lock = "redis-fence-atomic") {
   const Backend& backend = *find_backend(lock);
-  const FaultClass& pause = *find_fault_class("G");
+  const FaultClass& pause = *find_fault_class("pause");
   SweepOptions options;
   options.runs = 300;
   options.met = pause.met;

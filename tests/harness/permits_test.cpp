@@ -22,7 +22,7 @@ TEST(PermitsInRecord, AreTheirHoldersAgainAfterARestart) {
   std::size_t restored = 0;
   std::size_t unknown = 0;  // a release that had not reached the disk is undone: whose was it?
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const Outcome outcome = run_of("sem-counter-nx", "Rf", seed);
+    const Outcome outcome = run_of("sem-counter-nx", "server-restart", seed);
     for (const ServiceEvent& event : outcome.record.service) {
       if (event.change != GrantChange::granted || event.by >= 0) continue;
       ++restored;
@@ -40,8 +40,8 @@ TEST(PermitsInRecord, AreTheirHoldersAgainAfterARestart) {
 }
 
 TEST(PermitsInRecord, ExpireWhenARestartedClientRemovesItsStalePermit) {
-  Scenario scenario = aimed_scenario(*find_backend("sem-zset-lua"), *find_fault_class("C"),
-                                     ResourcePolicy::none, 1);
+  Scenario scenario = aimed_scenario(*find_backend("sem-zset-lua"),
+                                     *find_fault_class("client-crash"), ResourcePolicy::none, 1);
   scenario.clients = 1;
   Fault crash = aim::fault_of("crash", {"self"}, 100ms);
   crash.when.step = "granted";
@@ -54,7 +54,7 @@ TEST(PermitsInRecord, ExpireWhenARestartedClientRemovesItsStalePermit) {
 
 TEST(PermitsInRecord, HaveAGrantForEachBelief) {
   for (const char* lock : {"sem-counter-lua", "sem-zset-lua", "sem-permit-expirable"}) {
-    const Outcome outcome = run_of(lock, "0", 3);
+    const Outcome outcome = run_of(lock, "contention", 3);
     const Ledger ledger(outcome.record);
     ASSERT_FALSE(outcome.record.beliefs.empty());
     for (const Belief& belief : outcome.record.beliefs) {
@@ -67,8 +67,8 @@ TEST(PermitsInRecord, HaveAGrantForEachBelief) {
 
 TEST(PermitsInRecord, AreNeverFewerThanOneAndLeaveSomebodyToWait) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    const Scenario scenario = aimed_scenario(*find_backend("sem-zset-lua"), *find_fault_class("0"),
-                                             ResourcePolicy::none, seed);
+    const Scenario scenario = aimed_scenario(
+        *find_backend("sem-zset-lua"), *find_fault_class("contention"), ResourcePolicy::none, seed);
     EXPECT_GE(scenario.lock_settings.number("permits"), 1);
     EXPECT_LT(scenario.lock_settings.number("permits"), scenario.clients);
   }

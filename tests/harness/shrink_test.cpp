@@ -59,21 +59,21 @@ TEST_P(Shrinks, ToTwoClientsAndThreeFaultsAtMostOfWhichNothingCanGo) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Zoo, Shrinks,
-                         testing::Values(Bug{"redis-setnx-expire", "G"}, Bug{"redis-setpx", "G"},
-                                         Bug{"redis-setpx", "W"}, Bug{"redis-setpx-del", "G"},
-                                         Bug{"redis-setpx-lease-wall", "Jc"},
-                                         Bug{"redis-getset-ts", "Jc"}, Bug{"redis-watchdog", "G"},
-                                         Bug{"redis-setpx-pid", "W"},
-                                         Bug{"redlock", "G"}, Bug{"redlock-minority", "0"},
-                                         Bug{"pg-session", "Ps"}, Bug{"row-ttl-clienttime", "Jc"},
-                                         Bug{"k8s-lease", "G"}, Bug{"dynamodb-no-check", "G"},
-                                         Bug{"zk-ephemeral", "G"}));
-INSTANTIATE_TEST_SUITE_P(SLOW_Zoo, Shrinks, testing::Values(Bug{"redis-failover", "Fo"}));
+INSTANTIATE_TEST_SUITE_P(
+    Zoo, Shrinks,
+    testing::Values(Bug{"redis-setnx-expire", "pause"}, Bug{"redis-setpx", "pause"},
+                    Bug{"redis-setpx", "long-work"}, Bug{"redis-setpx-del", "pause"},
+                    Bug{"redis-setpx-lease-wall", "client-clock-jump"},
+                    Bug{"redis-getset-ts", "client-clock-jump"}, Bug{"redis-watchdog", "pause"},
+                    Bug{"redis-setpx-pid", "long-work"}, Bug{"redlock", "pause"},
+                    Bug{"redlock-minority", "contention"}, Bug{"pg-session", "partition"},
+                    Bug{"row-ttl-clienttime", "client-clock-jump"}, Bug{"k8s-lease", "pause"},
+                    Bug{"dynamodb-no-check", "pause"}, Bug{"zk-ephemeral", "pause"}));
+INSTANTIATE_TEST_SUITE_P(SLOW_Zoo, Shrinks, testing::Values(Bug{"redis-failover", "failover"}));
 
 /// Two holders take two clients: a long hunt for a run of one would be most of the work.
 TEST(Shrink, SpendsLittleOnTryingOneClient) {
-  const auto shrunk = shrink(violating({"redis-setpx", "G"}), {.property = "belief-exclusion"});
+  const auto shrunk = shrink(violating({"redis-setpx", "pause"}), {.property = "belief-exclusion"});
   ASSERT_TRUE(shrunk);
   EXPECT_EQ(shrunk->scenario.clients, 2);
   EXPECT_LT(shrunk->runs, 800u);
@@ -81,7 +81,7 @@ TEST(Shrink, SpendsLittleOnTryingOneClient) {
 
 /// Three clients, when one thing goes at a time.
 Scenario of_three_clients() {
-  return aimed_scenario(*find_backend("pg-session-pooler"), *find_fault_class("C"),
+  return aimed_scenario(*find_backend("pg-session-pooler"), *find_fault_class("client-crash"),
                         ResourcePolicy::none, 5);
 }
 
@@ -108,8 +108,9 @@ TEST(Shrink, SLOW_HuntsAfreshInTheSameWayEveryTime) {
 class RareOfTwo : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(RareOfTwo, BecomesOneOfTwoAllTheSame) {
-  const Scenario found = aimed_scenario(*find_backend("pg-session-pooler"), *find_fault_class("T"),
-                                        ResourcePolicy::none, GetParam());
+  const Scenario found =
+      aimed_scenario(*find_backend("pg-session-pooler"), *find_fault_class("late-reply"),
+                     ResourcePolicy::none, GetParam());
   const auto shrunk = shrink(found, {.property = "belief-exclusion"});
   ASSERT_TRUE(shrunk);
   EXPECT_EQ(shrunk->scenario.clients, 2);
@@ -121,7 +122,7 @@ INSTANTIATE_TEST_SUITE_P(SLOW_Seeds, RareOfTwo, testing::Values(10, 49));
 
 TEST(Shrink, SLOW_JoinsFaultsOfWhichNoneCanGo) {
   const Scenario found = aimed_scenario(*find_backend("raft-single-server-change"),
-                                        *find_fault_class("Fo"), ResourcePolicy::none, 30);
+                                        *find_fault_class("failover"), ResourcePolicy::none, 30);
   const auto shrunk =
       shrink(found, {.property = "belief-exclusion", .events = 3'000'000, .events_afresh = 0});
   ASSERT_TRUE(shrunk);
@@ -232,17 +233,17 @@ TEST(Shrink, HasNothingToSayOfARunThatViolatesNothing) {
   calm.duration = 2s;
   fill_defaults(calm);
   EXPECT_FALSE(shrink(calm));
-  Scenario broken = violating({"redis-setpx", "G"});
+  Scenario broken = violating({"redis-setpx", "pause"});
   EXPECT_FALSE(shrink(broken, {.property = "token-order"}));
 }
 
 TEST(Shrink, GivesTheSameEveryTime) {
-  const Scenario found = violating({"redis-setpx", "G"});
+  const Scenario found = violating({"redis-setpx", "pause"});
   EXPECT_EQ(shrink(found)->scenario, shrink(found)->scenario);
 }
 
 TEST(Shrink, OfWhatIsSmallAlreadyLeavesItSo) {
-  const auto once = shrink(violating({"redis-setpx", "G"}));
+  const auto once = shrink(violating({"redis-setpx", "pause"}));
   const auto twice = shrink(once->scenario, {.property = once->property});
   ASSERT_TRUE(twice);
   EXPECT_EQ(twice->scenario.clients, once->scenario.clients);
@@ -251,7 +252,8 @@ TEST(Shrink, OfWhatIsSmallAlreadyLeavesItSo) {
 }
 
 TEST(Shrink, EndsWithinItsBudgetAndSaysThatItIsNotDone) {
-  const auto shrunk = shrink(violating({"redis-setpx", "G"}), {.property = {}, .most_events = 1});
+  const auto shrunk =
+      shrink(violating({"redis-setpx", "pause"}), {.property = {}, .most_events = 1});
   ASSERT_TRUE(shrunk);
   EXPECT_FALSE(shrunk->minimal);
   EXPECT_EQ(pattern_in(shrunk->scenario, shrunk->property), shrunk->pattern);
@@ -308,7 +310,7 @@ RC_GTEST_PROP(KeepLeast, FindsWhereAThresholdLies, ()) {
 TEST(Shrink, EndsWithWhatItHasOnceItsTimeIsOver) {
   ShrinkOptions options;
   options.out_of_time = [asked = 0]() mutable { return ++asked > 3; };
-  const auto shrunk = shrink(violating({"redis-setpx", "G"}), options);
+  const auto shrunk = shrink(violating({"redis-setpx", "pause"}), options);
   ASSERT_TRUE(shrunk);
   EXPECT_LE(shrunk->runs, 4u);
   EXPECT_FALSE(shrunk->minimal);

@@ -26,10 +26,10 @@ if grep 'seccomp=' doctor.txt && [ "${LOCKSTEP_REQUIRE_PROGRAMS:-0}" = 0 ]; then
 fi
 mkdir libraries # A project's unrelated directory must not hide the test programs.
 code=0
-"$lockstep" libraries flock --faults no-fault,pause --runs 1 >table.txt || code=$?
+"$lockstep" libraries flock --faults contention,pause --runs 1 >table.txt || code=$?
 cat table.txt
 test $code = 0
-grep -E '^  PASS +flock +passed no-fault, pause$' table.txt
+grep -E '^  PASS +flock +passed contention, pause$' table.txt
 # The run above needed all of its packages, so this downloads nothing.
 "$lockstep" libraries --install flock | grep 'Installed 1 of 1'
 test "$(find "$prefix/share/lockstep")" = "$before"

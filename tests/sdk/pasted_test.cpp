@@ -140,7 +140,7 @@ TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
 TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
   // Of redlock under these, seed 102 breaks a promise; seed 2 harms the resource alone.
   const Said swept = type(
-      "lockstep sweep redlock --faults pause,clock-jump,partition -n 120 -q -o X --campaign "
+      "lockstep sweep redlock --faults pause,server-clock-jump,partition -n 120 -q -o X --campaign "
       "x.sqlite");
   EXPECT_EQ(swept.code, 1) << swept.text;
   EXPECT_EQ(type("lockstep run X").code, 1);

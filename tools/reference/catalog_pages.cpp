@@ -59,11 +59,11 @@ std::string topic_header(std::string_view name) {
 /// For a topic whose entries all have the same few facts.
 std::string topic_table(std::string_view name) {
   const Entries entries = catalog::entries_of(name);
-  Cells header{"Name", "Alias", "Description"};
+  Cells header{"Name", "Description"};
   for (const catalog::Fact& fact : entries.front().facts) header.emplace_back(fact.label);
   std::vector<Cells> rows;
   for (const catalog::Entry& entry : entries) {
-    rows.push_back({code(entry.name), prose(entry.alias), prose(entry.summary)});
+    rows.push_back({code(entry.name), prose(entry.summary)});
     for (const catalog::Fact& fact : entry.facts) rows.back().push_back(prose(fact.text));
   }
   return table(header, rows);
@@ -83,22 +83,12 @@ OutputFile table_page(const std::string& name, std::initializer_list<const char*
 }
 
 OutputFile fault_page() {
-  std::vector<Cells> rows;
-  for (const catalog::Entry& entry : catalog::entries_of("faults")) {
-    const auto fact = [&entry](std::string_view key) {
-      const auto found = std::ranges::find(entry.facts, key, &catalog::Fact::key);
-      return found == entry.facts.end() ? "" : prose(found->text);
-    };
-    if (entry.is_listed)
-      rows.push_back({code(entry.name), prose(entry.summary), fact("kinds"), fact("spellings")});
-  }
   const std::string names =
       heading(2, "Names of faults") + paragraph(catalog::find_topic("faults")->introduction) +
       paragraph(
           "The same names work in `--accept` and `[accept]`, which also take the risk "
-          "`not-serializable`. The kinds, the other spellings and the codes of the matrix keep "
-          "working. One that occurs in several rows selects several faults.") +
-      table({"Name", "Description", "Kinds", "Other spellings"}, rows);
+          "`not-serializable`.") +
+      topic_table("faults");
   return {"faults.md",
           page_title("Faults") + names + topic_sections({"kinds", "columns", "strategies"})};
 }

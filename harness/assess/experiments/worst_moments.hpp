@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "findings/fault_table.hpp"
+#include "core/fault_table.hpp"
 #include "harness/assess/experiments/heartbeats.hpp"
 #include "harness/contained.hpp"
 

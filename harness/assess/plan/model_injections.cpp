@@ -12,19 +12,27 @@ namespace {
 
 /// A fault class of the matrix.
 struct MatrixColumn {
-  std::string_view code;
+  std::string_view name;
   Condition condition;
 };
 
 constexpr MatrixColumn matrix_columns[] = {
-    {"G", conditions::long_pause},      {"C", conditions::client_crash},
-    {"Ps", conditions::partition},      {"Pa", conditions::lost_replies},
-    {"S", conditions::message_delay},   {"X", conditions::lost_packets},
-    {"T", conditions::late_reply},      {"E", conditions::delayed_write},
-    {"Rf", conditions::server_restart}, {"Rn", conditions::lost_state},
-    {"Fo", conditions::leader_change},  {"Jc", conditions::client_clock},
-    {"J+", conditions::server_clock},   {"J-", conditions::server_clock},
-    {"d", conditions::clock_drift},     {"D", conditions::clock_drift},
+    {"pause", conditions::long_pause},
+    {"client-crash", conditions::client_crash},
+    {"partition", conditions::partition},
+    {"one-way-partition", conditions::lost_replies},
+    {"message-delay", conditions::message_delay},
+    {"packet-loss", conditions::lost_packets},
+    {"late-reply", conditions::late_reply},
+    {"delayed-write", conditions::delayed_write},
+    {"server-restart", conditions::server_restart},
+    {"state-loss", conditions::lost_state},
+    {"failover", conditions::leader_change},
+    {"client-clock-jump", conditions::client_clock},
+    {"server-clock-forward", conditions::server_clock},
+    {"server-clock-back", conditions::server_clock},
+    {"small-drift", conditions::clock_drift},
+    {"large-drift", conditions::clock_drift},
 };
 
 void set_clocks_apart(Scenario& scenario, const Backend&, Random& random) {
@@ -135,11 +143,11 @@ void cut_server_off(Scenario& scenario, const Backend& backend, Random& random) 
 
 std::vector<Injection> injections_for(const Backend& backend) {
   std::vector<Injection> all;
-  for (const auto& [code, condition] : matrix_columns) {
-    const FaultClass& fault_class = *find_fault_class(code);
+  for (const auto& [name, condition] : matrix_columns) {
+    const FaultClass& fault_class = *find_fault_class(name);
     if (!can_strike(fault_class, backend)) continue;
     all.push_back(
-        {condition.assumed_away(!tolerates(backend, fault_class)), fault_class.aim, code});
+        {condition.assumed_away(!tolerates(backend, fault_class)), fault_class.aim, name});
   }
   all.push_back({conditions::short_pause, aim::between_commands});
   all.push_back({conditions::client_clock, set_clocks_apart});

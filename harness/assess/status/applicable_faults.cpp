@@ -58,37 +58,8 @@ TargetParts parts_of(const Scenario& base, const TestEvidence& evidence) {
 }
 
 bool could_apply(FaultId fault, const TargetParts& parts) {
-  switch (fault) {
-    case FaultId::sql_error:
-    case FaultId::sql_timeout: return parts.has_sql;
-    case FaultId::redis_error: return parts.has_redis;
-    case FaultId::http_error: return parts.has_http;
-    case FaultId::partition:
-    case FaultId::delayed_write:
-    case FaultId::late_reply:
-    case FaultId::connection_reset:
-    case FaultId::packet_loss:
-    case FaultId::message_delay: return parts.has_network;
-    case FaultId::failover:
-    case FaultId::server_restart:
-    case FaultId::server_pause:
-    case FaultId::server_clock_jump: return parts.has_server;
-    case FaultId::slow_disk:
-    case FaultId::disk_error:
-    case FaultId::state_loss: return parts.has_disk;
-    case FaultId::server_partition: return parts.has_linked_servers;
-    case FaultId::membership: return parts.has_cluster;
-    case FaultId::release_race: return parts.has_renewal;
-    case FaultId::pause:
-    case FaultId::long_work:
-    case FaultId::late_release:
-    case FaultId::client_clock_jump:
-    case FaultId::clock_drift:
-    case FaultId::client_crash:
-    case FaultId::sigterm:
-    case FaultId::contention: break;
-  }
-  return true;
+  const auto needs = fault_type(fault).needs;
+  return needs == nullptr || parts.*needs;
 }
 
 }  // namespace lockstep::assess

@@ -1,6 +1,7 @@
 #include "harness/assess/status/contract.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/fault_kinds.hpp"
 
@@ -13,7 +14,8 @@ struct FaultRow {
   Condition at_server;
 };
 
-/// A lock that compares timestamps is a legitimate design, and no program says whether it is one.
+/// The kinds whose condition depends on the target, or differs from their row in fault_table. A
+/// lock that compares timestamps is a legitimate design, and no program says whether it is one.
 constexpr FaultRow program_faults[] = {
     {"pause", conditions::long_pause, conditions::server_pause},
     {"process-pause", conditions::long_pause, conditions::server_pause},
@@ -23,21 +25,23 @@ constexpr FaultRow program_faults[] = {
     {"partition", conditions::partition, conditions::server_partition},
     {"message-delay", conditions::message_delay.with(Stress::delay),
      conditions::message_delay.with(Stress::delay)},
-    {"packet-loss", conditions::lost_packets, conditions::lost_packets},
-    {"slow-disk", conditions::slow_commits, conditions::slow_commits},
     {"duplicate", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
     {"reorder", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
     {"disk-error", conditions::disk_error.with(Stress::failed_call), conditions::disk_error},
-    {"membership", conditions::membership_change, conditions::membership_change},
-    {"connection-reset", conditions::connection_reset, conditions::connection_reset},
-    {"release-race", conditions::release_race, conditions::release_race},
-    {"redis-error", conditions::redis_error, conditions::redis_error},
-    {"sql-error", conditions::sql_error, conditions::sql_error},
-    {"http-error", conditions::http_error, conditions::http_error},
     {"clock-jump", conditions::client_clock.assumed_away(),
      conditions::server_clock.assumed_away()},
     {"clock-drift", conditions::clock_drift.assumed_away(), conditions::clock_drift.assumed_away()},
 };
+
+/// Returns nothing for a kind under which no lock can guarantee anything.
+std::optional<FaultRow> row_of_kind(std::string_view kind) {
+  const auto* const special = std::ranges::find(program_faults, kind, &FaultRow::kind);
+  if (special != std::end(program_faults)) return *special;
+  const FaultType* const type = find_fault_type(kind);
+  if (type == nullptr || type->kinds.front() != kind || type->id == FaultId::state_loss)
+    return std::nullopt;
+  return FaultRow{kind, {type->id}, {type->id}};
+}
 
 }  // namespace
 
@@ -56,8 +60,8 @@ Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {
 
 Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const LockType& type) {
   const Record& record = outcome.record;
-  const auto* const row = std::ranges::find(program_faults, fault.kind, &FaultRow::kind);
-  if (row == std::end(program_faults)) return conditions::lost_state.assumed_away();
+  const std::optional<FaultRow> row = row_of_kind(fault.kind);
+  if (!row) return conditions::lost_state.assumed_away();
   if (fault.kind == FaultKindId::sql_error &&
       !outcome.scenario.faults.at(fault.fault).detail.empty()) {
     return conditions::sql_timeout;

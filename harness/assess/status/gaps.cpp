@@ -197,18 +197,11 @@ class EvidenceRules {
 };
 
 /// A cluster's recipes are faults of its servers.
-bool is_planned(const Condition& fault, const Findings& findings) {
-  const std::string kinds = fmt::format(",{},", fault_type(fault.id).aliases.kinds);
-  const bool is_of_client =
-      std::ranges::count(
-          std::array{FaultId::pause, FaultId::client_crash, FaultId::partition,
-                     FaultId::client_clock_jump, FaultId::late_reply, FaultId::delayed_write},
-          fault.id) > 0;
+bool is_planned(const FaultType& fault, const Findings& findings) {
   return std::ranges::any_of(findings.planned, [&](const Condition& one) {
     return one.id == fault.id ||
-           (one.recipe != nullptr &&
-            kinds.find(fmt::format(",{},", one.recipe->kind)) != std::string::npos &&
-            is_of_client == (one.recipe->aim == ClusterRecipe::Aim::client));
+           (one.recipe != nullptr && fault.uses(one.recipe->kind) &&
+            fault.hits_client == (one.recipe->aim == ClusterRecipe::Aim::client));
   });
 }
 
@@ -221,10 +214,12 @@ std::vector<std::string> untested_faults(const Plan& plan, const Findings& findi
   if (!scope.selection.is_all) {
     names.emplace_back("the faults that were not selected");
   } else if (plan.is_complete() || !scope.is_program) {
-    for (const Condition& fault : conditions::of_each_fault) {
+    for (const FaultType& fault : fault_table) {
+      // Every run has contention, and a late release is what a pause can lead to.
+      if (fault.id == FaultId::contention || fault.id == FaultId::late_release) continue;
       if (could_apply(fault.id, scope.parts) && !is_planned(fault, findings) &&
-          !plan.rules_out(fault))
-        names.emplace_back(fault.summary);
+          !plan.rules_out({fault.id}))
+        names.emplace_back(fault.name);
     }
   }
   return names;

@@ -219,10 +219,7 @@ bool was_met_by_call(const FaultSpan& fault, const Record& record) {
     });
   }
   // These end when a call meets them, or else with all other faults.
-  const bool awaits_call = fault.kind == FaultKindId::sql_error ||
-                           fault.kind == FaultKindId::http_error ||
-                           fault.kind == FaultKindId::connection_reset;
-  return !awaits_call || fault.to < record.healed_at;
+  return !fails_a_call(fault.kind) || fault.to < record.healed_at;
 }
 
 }  // namespace lockstep::assess

@@ -1,5 +1,5 @@
 #pragma once
-// Whether a trial of real programs could have failed. findings/fault_table.hpp has each precondition.
+// Whether a trial of real programs could have failed. core/fault_table.hpp has each precondition.
 
 #include <vector>
 

@@ -198,10 +198,10 @@ void cut_network(Scenario& scenario, const Backend&, const Trigger& when, Random
 }
 
 /// What is sent just now comes after the lease, one way or the other.
+template <bool replies>
 void delay_servers(Scenario& scenario, const Backend& backend, const Trigger& when,
                    Random& random) {
   const Duration lease = lease_in(scenario);
-  const bool replies = random.below(3) > 0;
   const std::int64_t late = random.between(lease * 11 / 5, lease * 4).count();
   for (const std::string& server : aim::most_servers(scenario, backend, random)) {
     Fault fault = fault_of("message-delay", {server, "self"}, lease / 20);
@@ -230,7 +230,7 @@ void slow_replies(Scenario& scenario, const Backend& backend, const Trigger& whe
 void delay_effect(Scenario& scenario, const Backend& backend, const Trigger& when, Random& random) {
   const Duration lease = lease_in(scenario);
   const std::vector<std::string> resources = node_names(scenario).resources;
-  if (resources.empty()) return delay_servers(scenario, backend, when, random);
+  if (resources.empty()) return delay_servers<false>(scenario, backend, when, random);
   Fault fault = fault_of("message-delay", {"self", resources.front()}, lease / 20);
   fault.detail = "one-way";
   fault.amount = random.between(lease * 12 / 5, lease * 5).count();
@@ -308,7 +308,18 @@ const Blow all_blows[] = {
     {"partition", "requests", false, {0, 5, 5, 3, 3, 5, 6}, cut_requests},
     {"partition", "the primary", false, {4, 8, 12, 7, 5, 5, 4}, cut_primary, "server-partition"},
     {"partition", "the network", false, {10, 9, 21, 24, 22, 20, 16}, cut_network},
-    {"message-delay", "one message", false, {0, 3, 1, 4, 2, 4, 3}, delay_servers, "late-reply"},
+    {"message-delay",
+     "one message",
+     false,
+     {0, 3, 1, 4, 2, 4, 3},
+     delay_servers<true>,
+     "late-reply"},
+    {"message-delay",
+     "one request",
+     false,
+     {0, 1, 0, 2, 1, 2, 1},
+     delay_servers<false>,
+     "late-release"},
     {"message-delay",
      "replies for a while",
      false,

@@ -11,11 +11,12 @@ import tomllib
 from pathlib import Path
 
 SAMPLE = ["redis-setpx", "etcd-mutex", "pg-session", "sem-zset-lua", "redis-setnx-expire"]
-FAULTS = {"0": "contention", "W": "long-work", "G": "pause", "C": "client-crash",
-          "Rf": "server-restart", "Rn": "state-loss", "Fo": "failover", "J+": "server-clock-jump",
-          "J-": "server-clock-jump", "Jc": "client-clock-jump", "d": "clock-drift",
-          "D": "clock-drift", "Ps": "partition", "Pa": "partition", "S": "message-delay",
-          "X": "packet-loss", "T": "late-reply", "E": "delayed-write"}
+SAME_NAME = ["contention", "long-work", "pause", "client-crash", "server-restart", "state-loss",
+             "failover", "client-clock-jump", "partition", "message-delay", "packet-loss",
+             "late-reply", "delayed-write"]
+FAULTS = {**{name: name for name in SAME_NAME}, "one-way-partition": "partition",
+          "server-clock-forward": "server-clock-jump", "server-clock-back": "server-clock-jump",
+          "small-drift": "clock-drift", "large-drift": "clock-drift"}
 
 
 def lockstep(*arguments):
@@ -33,14 +34,14 @@ def differences_of(lock):
     """A quick test ends at a bug, so only the faults that it has reached are compared."""
     test = json.loads(lockstep("test", lock, "--quick", "--json", "-j1"))
     results = {result["fault"]: result for result in test["results"]}
-    columns = [code for code, fault in FAULTS.items()
+    columns = [name for name, fault in FAULTS.items()
                if test["status"] != "bug" or (fault in results and len(results) > 3)]
     if not columns:
-        columns = ["0", "W"]
+        columns = ["contention", "long-work"]
     matrix = lockstep("matrix", "-l", lock, "-f", ",".join(columns), "-n2", "--json", "-j1")
     failing = {FAULTS[cell["fault"]] for cell in json.loads(matrix)["rows"]
                if set(cell["observed"]) & set("VvbL")}
-    for fault in sorted({FAULTS[code] for code in columns}):
+    for fault in sorted({FAULTS[name] for name in columns}):
         result = results.get(fault, {"kind": "pass"})
         if fault in failing and result["kind"] == "pass" and not fails_without(fault, results):
             yield f"{lock} {fault} matrix"

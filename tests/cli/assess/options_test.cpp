@@ -1,10 +1,9 @@
 // What `lockstep test` takes besides one lock: faults, scenarios, several targets, and a
 // lockstep.toml with options and accepted risks.
 #include "cli/libraries/columns.hpp"
-#include "engine/fault_names.hpp"
+#include "core/fault_table.hpp"
 #include "engine/named_scenarios.hpp"
-#include "findings/fault_table.hpp"
-#include "harness/matrix/columns.hpp"
+#include "harness/injection/named_faults.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -98,28 +97,13 @@ TEST_F(TestOptions, JunitHasAnErrorForUnknownAndTheEventsOfAFailure) {
   EXPECT_THAT(content(path("risk.xml")), HasSubstr("\n  0.193 s client-1: is paused for 12 s"));
 }
 
-TEST(NamesOfFaults, CoverEveryRiskColumnAndLibraryTrial) {
-  std::vector<std::string> names;
-  for (const FaultType& risk : fault_table) names.emplace_back(risk.name);
-  for (const MatrixColumn& column : matrix_columns()) {
-    if (!column.faults.empty()) names.insert(names.end(), {column.name, column.code});
-  }
-  for (const FaultColumn& trial : fault_columns())
-    names.insert(names.end(), {std::string(trial.name), std::string(trial.code)});
-  for (const std::string& name : names) {
-    EXPECT_FALSE(faults_named(name).empty()) << name;
+TEST(NamesOfFaults, WorkInARunAndInTheMatrix) {
+  for (const std::string& name : fault_names()) {
     const Ran ran = lockstep_with({"run", "redis-watchdog", "-d", "5s", "--faults", name});
     EXPECT_THAT(ran.err, Not(HasSubstr("unknown fault"))) << name;
+    EXPECT_NE(ran.code, ExitCode::internal) << name;
   }
-}
-
-TEST(NamesOfFaults, TranslateOnlyIntoNamesThatExist) {
-  for (const std::string& name : all_fault_names()) {
-    for (const std::string& column : translate_fault(name, &FaultAliases::matrix_columns))
-      EXPECT_FALSE(select_columns(column).empty()) << column;
-    for (const std::string& trial : translate_fault(name, &FaultAliases::library_column))
-      EXPECT_NE(find_fault_column(trial), nullptr) << trial;
-  }
+  for (const FaultColumn& column : fault_columns()) EXPECT_TRUE(is_fault_name(column.name));
   EXPECT_EQ(lockstep_with({"matrix", "-l", "redlock", "-f", "packet-loss", "-n", "2"}).code,
             ExitCode::met);
   EXPECT_EQ(lockstep_with({"run", "redis-setpx-del", "--faults", "long-work"}).code,

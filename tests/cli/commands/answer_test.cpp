@@ -199,10 +199,10 @@ TEST_F(AnswerFirst, SLOW_EveryCommandShowsTheSameCause) {
 
 TEST_F(AnswerFirst, TheMatrixShowsThatAPauseDamagesDataUnderZooKeeper) {
   const nlohmann::json matrix =
-      run_json({"matrix", "--locks", "zk-seq", "--faults", "G", "-o", path("matrix")});
+      run_json({"matrix", "--locks", "zk-seq", "--faults", "pause", "-o", path("matrix")});
   EXPECT_GT(matrix.at("rows").at(0).at("effect_violations"), 0);
   EXPECT_THAT(content(path("matrix/index.html")),
-              HasSubstr("href=\"cell.zk-seq.G.html\"><i class=\"cell harm\">"));
+              HasSubstr("href=\"cell.zk-seq.pause.html\"><i class=\"cell harm\">"));
 }
 
 TEST_F(AnswerFirst, OddsSaysThatItMeasuresAViolation) {
@@ -211,8 +211,8 @@ TEST_F(AnswerFirst, OddsSaysThatItMeasuresAViolation) {
 }
 
 TEST_F(AnswerFirst, SLOW_TheSweepPageStartsWithTheCauseOfALostUpdate) {
-  lockstep_with({"sweep", "redis-setpx", "--faults", "pause,crash,partition", "--runs", "100",
-                 "--no-shrink", "-o", path("sweep")});
+  lockstep_with({"sweep", "redis-setpx", "--faults", "pause,client-crash,partition", "--runs",
+                 "100", "--no-shrink", "-o", path("sweep")});
   const std::string page = content(path("sweep/index.html"));
   EXPECT_THAT(substrings_between(page, "<h2>", "</h2>"),
               testing::ElementsAre("Cause", "Fix", "Failures by cause", "Checks"));

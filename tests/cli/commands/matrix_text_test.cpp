@@ -17,7 +17,7 @@ reports::MatrixPage uniform_matrix(int locks, const std::vector<std::string>& co
   reports::MatrixPageRow row;
   for (const std::string& code : codes) {
     const MatrixColumn& column = matrix_columns()[matrix.columns.size()];
-    matrix.columns.push_back({column.code, column.name, column.summary});
+    matrix.columns.push_back({column.name, column.summary});
     row.cells.push_back({code, code, "", true, false, true, 10, 8, ""});
   }
   for (int i = 1; i <= locks; ++i) {

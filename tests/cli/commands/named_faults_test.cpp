@@ -2,7 +2,7 @@
 #include <set>
 
 #include "cli/input/scenario_source.hpp"
-#include "engine/test/test_job.hpp"
+#include "harness/assess/plan/fault_selection.hpp"
 #include "harness/search/exhaust.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "tests/cli/driver.hpp"
@@ -12,7 +12,7 @@ namespace {
 
 using FaultShapes = std::set<std::string>;
 
-/// "crash client", "delay client resource": the kind, and the roles of up to two targets.
+/// "crash client", "message-delay client resource": the kind, and the roles of up to two targets.
 std::string shape_of_fault(const Fault& fault) {
   std::string shape = fault.kind;
   for (std::size_t i = 0; i < std::min<std::size_t>(fault.targets.size(), 2); ++i) {
@@ -48,16 +48,14 @@ TEST(NamedFaults, EachStrategyHitsOnlyTheNodesThatTheNameSays) {
       {"client-crash", {"crash client"}},
       {"server-restart", {"crash server", "power-loss server"}},
       {"pause", {"pause client"}},
-      {"late-release", {"pause client"}},
+      {"late-release", {"message-delay client server"}},
       {"server-pause", {"pause server"}},
       {"client-clock-jump", {"clock-jump client"}},
       {"server-clock-jump", {"clock-jump server"}},
       {"server-partition", {"partition server", "partition server server"}},
-      {"delayed-write", {"delay client resource"}},
-      {"late-reply", {"delay server client"}},
-      {"message-delay", {"delay client server", "delay server client"}},
-      {"crash", {"crash client", "crash server"}},
-      {"pause", {"pause client", "pause server"}}};
+      {"delayed-write", {"message-delay client resource"}},
+      {"late-reply", {"message-delay server client"}},
+      {"message-delay", {"message-delay client server", "message-delay server client"}}};
   for (const auto& [fault, shapes] : expected) EXPECT_EQ(shapes_in_sweeps(fault), shapes) << fault;
   const FaultShapes failover = shapes_in_sweeps("failover");
   EXPECT_TRUE(failover.contains("partition server server"));
@@ -72,8 +70,8 @@ TEST(NamedFaults, AnExhaustiveSearchHitsOnlyTheNodesThatTheNameSays) {
                                      {"server-restart", "crash server"},
                                      {"pause", "pause client"},
                                      {"server-clock-jump", "clock-jump server"},
-                                     {"delayed-write", "delay client resource"},
-                                     {"late-reply", "delay server client"}}) {
+                                     {"delayed-write", "message-delay client resource"},
+                                     {"late-reply", "message-delay server client"}}) {
     FaultShapes shapes;
     for (const Fault& one : next_faults(calm, {fault})) shapes.insert(shape_of_fault(one));
     EXPECT_EQ(shapes, FaultShapes{shape}) << fault;
@@ -83,9 +81,9 @@ TEST(NamedFaults, AnExhaustiveSearchHitsOnlyTheNodesThatTheNameSays) {
 TEST(NamedFaults, ATestOfAClusterHitsOnlyTheNodesThatTheNameSays) {
   const ClusterRecipe of_client{"", "crash", ClusterRecipe::Aim::client, nullptr};
   const ClusterRecipe of_leader{"", "crash", ClusterRecipe::Aim::leader, nullptr};
-  for (const std::string fault : {"client-crash", "server-restart", "crash"}) {
-    EXPECT_EQ(selection_of(fault).has(of_client), fault != "server-restart") << fault;
-    EXPECT_EQ(selection_of(fault).has(of_leader), fault != "client-crash") << fault;
+  for (const std::string fault : {"client-crash", "server-restart"}) {
+    EXPECT_EQ(assess::selection_of(fault).has(of_client), fault != "server-restart") << fault;
+    EXPECT_EQ(assess::selection_of(fault).has(of_leader), fault != "client-crash") << fault;
   }
 }
 

@@ -52,7 +52,7 @@ TEST_F(Run, AFolderHoldsTheWholeRun) {
 }
 
 TEST_F(Run, ASavedScenarioRunsTheSame) {
-  ASSERT_EQ(run({"--faults", "pause,clock-jump", "-o", path("a")}).err, "");
+  ASSERT_EQ(run({"--faults", "pause,server-clock-jump", "-o", path("a")}).err, "");
   lockstep_with({"run", path("a/scenario.toml"), "-o", path("b")});
   EXPECT_EQ(content(path("a/scenario.toml")), content(path("b/scenario.toml")));
   EXPECT_EQ(content(path("a/history.pb")), content(path("b/history.pb")));

@@ -35,7 +35,8 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
                                          "--json"};
   std::vector<std::string> sweep = {"sweep",      "redis-fence-atomic", "--strategy",
                                     "exhaustive", "--faults",           "pause,late-reply"};
-  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--faults", "pause,late"};
+  std::vector<std::string> exhaust = {"exhaust", "redis-fence-atomic", "--faults",
+                                      "pause,late-reply"};
   sweep.insert(sweep.end(), tail.begin(), tail.end());
   exhaust.insert(exhaust.end(), tail.begin(), tail.end());
   const auto without_clock = [](const std::string& json) {
@@ -53,7 +54,7 @@ TEST_F(SearchVerbs, TheStrategyExhaustiveLeadsToExhaust) {
 
 TEST_F(SearchVerbs, ExhaustSaysItsBound) {
   const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "fence-all",
-                                 "--faults", "pause,late", "--set", "operations=1"});
+                                 "--faults", "pause,late-reply", "--set", "operations=1"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   expect_cli_golden("exhaust/bound", ran.out.substr(0, ran.out.rfind("\n\n")));
 }
@@ -63,8 +64,8 @@ TEST_F(SearchVerbs, ExhaustTakesNothingForSafeThatWasNotTested) {
   EXPECT_EQ(brief.code, ExitCode::undecided) << brief.out;
   EXPECT_THAT(brief.out, testing::StartsWith("UNKNOWN  redis-setpx: "));
   EXPECT_THAT(brief.out, HasSubstr("no event at which to inject a fault"));
-  const Ran other = lockstep_with(
-      {"exhaust", "redis-setpx", "--faults", "crash", "--property", "fenced-safety", "--json"});
+  const Ran other = lockstep_with({"exhaust", "redis-setpx", "--faults", "client-crash",
+                                   "--property", "fenced-safety", "--json"});
   EXPECT_EQ(other.code, ExitCode::undecided) << other.out;
   EXPECT_THAT(other.out, HasSubstr("\"fenced-safety\""));
 }

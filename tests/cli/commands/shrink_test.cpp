@@ -107,7 +107,7 @@ TEST_F(EnvelopeVerb, SaysWhyAPropertyIsNeverJudged) {
 TEST_F(EnvelopeVerb, OffersNoFaultsBesideThoseOfItsAxes) {
   const std::vector<std::string> axes = {"envelope",    "redis-setpx", "--x",
                                          "pause=0..2s", "--y",         "lease=1s..3s"};
-  for (const char* flag : {"--faults=crash", "--fault-every=1s"}) {
+  for (const char* flag : {"--faults=client-crash", "--fault-every=1s"}) {
     std::vector<std::string> words = axes;
     words.emplace_back(flag);
     EXPECT_EQ(lockstep_with(words).code, ExitCode::usage) << flag;

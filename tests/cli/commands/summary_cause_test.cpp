@@ -22,21 +22,24 @@ Outcome run_under(const char* lock, const char* fault, std::uint64_t seed) {
 }
 
 TEST(SummaryCause, IsNotTheLeaseIfTheHolderReleasedTheLock) {
-  expect_cli_golden("summary/released", summarize(run_under("redis-setnx", "E", 2)).text);
+  expect_cli_golden("summary/released",
+                    summarize(run_under("redis-setnx", "delayed-write", 2)).text);
 }
 
 TEST(SummaryCause, IsNotAPartitionIfMessagesAreOnlySlow) {
-  expect_cli_golden("summary/slow_messages", summarize(run_under("redis-setnx", "S", 1)).text);
+  expect_cli_golden("summary/slow_messages",
+                    summarize(run_under("redis-setnx", "message-delay", 1)).text);
 }
 
 TEST(SummaryCause, IsNotLongWorkIfTheHolderWaitsForADelayedWrite) {
-  const Outcome outcome = run_under("redis-setpx", "E", 1);
+  const Outcome outcome = run_under("redis-setpx", "delayed-write", 1);
   expect_cli_golden("summary/late_write", summarize(outcome).text);
   EXPECT_EQ(first_violation(outcome).value_or(Story()).assumption, Assumption::delivered_in_time);
 }
 
 TEST(SummaryCause, NamesNoReachableServerIfTheHolderIsFullyPartitioned) {
-  expect_cli_golden("summary/fully_partitioned", summarize(run_under("zk-seq", "Pa", 17)).text);
+  expect_cli_golden("summary/fully_partitioned",
+                    summarize(run_under("zk-seq", "one-way-partition", 17)).text);
 }
 
 }  // namespace

@@ -23,17 +23,10 @@ TEST_F(Surface, ARemovedCommandOrOptionIsAUsageError) {
     EXPECT_EQ(lockstep_with({"sweep", "redis-setpx", option}).code, ExitCode::usage) << option;
 }
 
-TEST_F(Surface, EachFaultIsListedAndReportedUnderItsName) {
+TEST_F(Surface, EachFaultIsListedUnderItsName) {
   const std::string listed = lockstep_with({"list", "faults"}).out;
   for (const FaultType& fault : fault_table)
     EXPECT_THAT(listed, HasSubstr("  " + std::string(fault.name) + ' '));
-  for (const assess::Condition& condition : assess::conditions::of_each_fault)
-    EXPECT_EQ(condition.summary, name_of(condition.id));
-}
-
-TEST_F(Surface, AKindIsStillFoundByItsName) {
-  EXPECT_THAT(lockstep_with({"list", "faults", "pause"}).out, StartsWith("pause\n"));
-  EXPECT_THAT(lockstep_with({"list", "faults", "pause"}).out, StartsWith("pause\n"));
 }
 
 TEST_F(Surface, AReplayOfAScenarioHasTheStatusOfItsTest) {

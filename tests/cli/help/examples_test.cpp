@@ -48,7 +48,7 @@ class HelpExamples : public ScratchFolder, public testing::WithParamInterface<st
       if (GetParam() == slow && line.find("--runs") == std::string::npos) line += " --runs 10";
     }
     if (GetParam() == "test" && line.find("--faults") == std::string::npos)
-      line += " --faults crash";
+      line += " --faults client-crash";
     return run_in("bash -o pipefail", line);
   }
 };

@@ -63,7 +63,7 @@ TEST_F(Aliases, SLOW_LeaseSetsTheTimeoutOfEachLock) {
 }
 
 TEST_F(Aliases, OptionsGiveTheSameSearch) {
-  expect_same("exhaust redis-setpx", "--faults 2 --kinds gc-pause,late",
+  expect_same("exhaust redis-setpx", "--faults 2 --kinds gc-pause,late-reply",
               "--max-faults 2 --faults gc-pause,delay");
   expect_same("sweep redis-setpx --strategy exhaustive", "--placed 2 -f client-pause",
               "--max-faults 2 -f pause");

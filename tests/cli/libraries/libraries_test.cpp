@@ -107,19 +107,15 @@ TEST_F(Libraries, AMissingLibraryIsUndecided) {
   EXPECT_THAT(ran.out, HasSubstr("not run: it needs no-such-package"));
 }
 
-TEST_F(Libraries, OldCodesAndFaultNamesSelectTheSameColumns) {
+TEST_F(Libraries, AFaultSelectsTheColumnThatShowsIt) {
   file("absent.py",
        "# Library: absent\n# Install: debian no-such-package\n# Service: none\n"
        "# Source: https://example.org\n# Claims: lease\n");
-  const auto cells = cells_of("absent", "pause,cut", path(""));
-  EXPECT_THAT(cells, testing::ElementsAre(testing::Key("cut"), testing::Key("pause")));
-  EXPECT_EQ(cells_of("absent", "pause,partition", path("")), cells);
-  EXPECT_EQ(cells_of("absent", "client-pause,client-partition", path("")), cells);
-  EXPECT_EQ(cells_of("absent", "server-clock-forward,server-state-loss,loss-and-delay", path("")),
-            cells_of("absent", "server-clock-jump,state-loss,packet-loss", path("")));
+  EXPECT_THAT(cells_of("absent", "late-release,partition", path("")),
+              testing::ElementsAre(testing::Key("partition"), testing::Key("pause")));
   const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", "redis-error"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("no-fault, pause"));
+  EXPECT_THAT(ran.err, HasSubstr("contention, pause"));
 }
 
 TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
@@ -135,32 +131,32 @@ TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
 
 TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
   NEEDS("redis-py");
-  auto cells = cells_of("redis-py", "none,pause", example);
-  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
+  auto cells = cells_of("redis-py", "contention,pause", example);
+  EXPECT_EQ(cells["contention"]["result"], "excludes") << cells["contention"];
   EXPECT_EQ(cells["pause"]["result"], "update lost") << cells["pause"];
   EXPECT_EQ(cells["pause"]["told"], "late");
 }
 
 TEST_F(Libraries, SLOW_ALockOnOneServerIsLostWithItsDisk) {
   NEEDS("redis-py");
-  auto cells = cells_of("redis-py", "restart,disk", example);
-  EXPECT_EQ(cells["restart"]["result"], "excludes") << cells["restart"];
-  EXPECT_EQ(cells["disk"]["result"], "update lost") << cells["disk"];
+  auto cells = cells_of("redis-py", "server-restart,state-loss", example);
+  EXPECT_EQ(cells["server-restart"]["result"], "excludes") << cells["server-restart"];
+  EXPECT_EQ(cells["state-loss"]["result"], "update lost") << cells["state-loss"];
 }
 
 TEST_F(Libraries, SLOW_ALeaseThatIsRenewedOutlastsItsWork) {
   NEEDS("redlock4");
-  EXPECT_EQ(cells_of("redlock-sesamecare", "work")["work"]["result"], "excludes");
-  EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
+  EXPECT_EQ(cells_of("redlock-sesamecare", "long-work")["long-work"]["result"], "excludes");
+  EXPECT_EQ(cells_of("redlock4", "long-work")["long-work"]["result"], "update lost");
 }
 
 TEST_F(Libraries, SLOW_AStuckLockIsNoBugOfALibraryThatClaimsNoRecovery) {
   NEEDS("lockfile-py");
-  auto cells = cells_of("lockfile-py", "none,crash");
-  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
-  EXPECT_EQ(cells["crash"]["result"], "stands still") << cells["crash"];
-  EXPECT_EQ(cells["crash"]["answerable"], "In the hands of its user");
-  EXPECT_THAT(cells["crash"].value("remedy", ""), HasSubstr("give the lock an expiry"));
+  auto cells = cells_of("lockfile-py", "contention,client-crash");
+  EXPECT_EQ(cells["contention"]["result"], "excludes") << cells["contention"];
+  EXPECT_EQ(cells["client-crash"]["result"], "stands still") << cells["client-crash"];
+  EXPECT_EQ(cells["client-crash"]["answerable"], "In the hands of its user");
+  EXPECT_THAT(cells["client-crash"].value("remedy", ""), HasSubstr("give the lock an expiry"));
 }
 
 TEST_F(Libraries, SLOW_AStuckLockIsABugOfALibraryThatClaimsRecovery) {
@@ -168,13 +164,14 @@ TEST_F(Libraries, SLOW_AStuckLockIsABugOfALibraryThatClaimsRecovery) {
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   std::string program = content(folder + "/lockfile-py.py");
   file("mine.py", program.replace(program.find("nothing"), 7, "process"));
-  EXPECT_EQ(cells_of("mine", "crash", path(""))["crash"]["answerable"],
+  EXPECT_EQ(cells_of("mine", "client-crash", path(""))["client-crash"]["answerable"],
             "In the hands of the library");
 }
 
 TEST_F(Libraries, SLOW_CrashesBetweenTheServersOfARedlockShowThatItsWaitersBlockEachOther) {
   NEEDS("redlock-sesamecare");
-  EXPECT_EQ(cells_of("redlock-sesamecare", "crash")["crash"]["result"], "stands still");
+  EXPECT_EQ(cells_of("redlock-sesamecare", "client-crash")["client-crash"]["result"],
+            "stands still");
 }
 
 TEST_F(Libraries, SLOW_EachFindingOfTheManualIsShownByItsCommand) {
@@ -214,7 +211,7 @@ TEST_F(Libraries, SLOW_ARowShowsTheCheckAndTheTokenThatItsProgramUses) {
   file("mine.py", program.replace(program.find(plain), plain.size(),
                                   " as lock:\n        change(lock.owned, client.incr('token'))"));
   // The worst pause comes after the check, so only the other pauses show the notice.
-  for (const char* fault : {"work", "pause"}) {
+  for (const char* fault : {"long-work", "pause"}) {
     const Ran ran = lockstep_with({"libraries", "--in", path(""), "--faults", fault, "--json"});
     const Json row = Json::parse(ran.out)["libraries"][0];
     EXPECT_EQ(row["loss_notice"], "in time") << row;
@@ -239,7 +236,7 @@ TEST_F(Libraries, SLOW_ASlowReplyToACheckOfTheLockIsNoLongWork) {
   const std::string plain = ":\n        change()";
   file("mine.py",
        program.replace(program.find(plain), plain.size(), " as lock:\n        change(lock.owned)"));
-  EXPECT_EQ(cells_of("mine", "work", path(""))["work"]["result"], "two held");
+  EXPECT_EQ(cells_of("mine", "long-work", path(""))["long-work"]["result"], "two held");
 }
 
 TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
@@ -283,8 +280,8 @@ failover = "1s"
 
 TEST_F(Libraries, SLOW_ALibraryBugGetsAReportForItsMaintainers) {
   NEEDS("redis-lock");
-  lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "pause,clock", "-q", "-o",
-                 path("out")});
+  lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "pause,server-clock-jump",
+                 "-q", "-o", path("out")});
   const std::string report = content(path("out") + "/report.redis-lock.pause" + ".md");
   EXPECT_THAT(report, StartsWith("# redis-lock 1.0.0: two clients hold the lock at once\n"));
   EXPECT_THAT(report, HasSubstr("https://github.com/errorception/redis-lock/issues/29"));
@@ -296,14 +293,14 @@ TEST_F(Libraries, SLOW_ALibraryBugGetsAReportForItsMaintainers) {
 
 TEST_F(Libraries, SLOW_ThePageAnswersWhichMayBeUsed) {
   NEEDS("redis-py");
-  const Ran ran = lockstep_with({"libraries", "redis-py", "--in", example, "--faults", "work",
+  const Ran ran = lockstep_with({"libraries", "redis-py", "--in", example, "--faults", "long-work",
                                  "--runs", "1", "-q", "-o", path("out")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   const std::string page = content(path("out/index.html"));
   EXPECT_THAT(page, HasSubstr("Lock libraries under faults"));
   EXPECT_THAT(page, HasSubstr("href=\"redis-py/index.html\""));
   EXPECT_THAT(content(path("out/redis-py/test.json")), HasSubstr("long-work"));
-  EXPECT_THAT(page, HasSubstr("href=\"cell.redis-py.work.html\""));
+  EXPECT_THAT(page, HasSubstr("href=\"cell.redis-py.long-work.html\""));
   EXPECT_THAT(content(path("out") + "/" + "libraries.md"),
               testing::ContainsRegex("RISK . not automatic . no . late .*handle long-work over"));
 }
@@ -314,15 +311,15 @@ TEST_F(Libraries, SLOW_ResumeKeepsAFinishedRowUntilItsProgramChanges) {
   const std::string program = content(folder + "/lockfile-py.py");
   file("mine.py", program);
   const auto resume = [&](const std::string& budget) {
-    return lockstep_with({"libraries", "--in", path(""), "--faults", "crash", "--resume", "-o",
-                          path("out"), "--budget", budget, "--json"});
+    return lockstep_with({"libraries", "--in", path(""), "--faults", "client-crash", "--resume",
+                          "-o", path("out"), "--budget", budget, "--json"});
   };
   const Json first = Json::parse(resume("1h").out)["libraries"];
   ASSERT_EQ(first[0]["status"], "risk") << first;
-  const std::string timeline = content(path("out/cell.mine.crash.html"));
+  const std::string timeline = content(path("out/cell.mine.client-crash.html"));
   // No run can finish within this budget.
   EXPECT_EQ(Json::parse(resume("1ms").out)["libraries"], first);
-  EXPECT_EQ(content(path("out/cell.mine.crash.html")), timeline);
+  EXPECT_EQ(content(path("out/cell.mine.client-crash.html")), timeline);
   file("mine.py", program + "# edited\n");
   EXPECT_EQ(Json::parse(resume("1ms").out)["libraries"][0]["status"], "unknown");
 }

@@ -77,7 +77,7 @@ Scenario real_scenario(const Scenario& model, const deployment::Library& library
 TEST_F(RedisPyModel, SLOW_EachColumnOfTheMatrixBreaksBothOrNeither) {
   const Backend& backend = *find_backend("redis-setpx");
   for (const FaultClass& fault : all_fault_classes()) {
-    if (fault.code == "Fo") continue;  // a program's service has no replicas
+    if (fault.name == "failover") continue;  // a program's service has no replicas
     RunConditions circumstances;
     circumstances.lease = lease;
     bool model_breaks = false;
@@ -92,7 +92,7 @@ TEST_F(RedisPyModel, SLOW_EachColumnOfTheMatrixBreaksBothOrNeither) {
       tries += breaks ? 1 : 0;
       real = result_of(real_scenario(scenario, library)) == reports::LibraryResult::update_lost;
     }
-    EXPECT_EQ(model_breaks, real) << fault.code << ": " << fault.summary;
+    EXPECT_EQ(model_breaks, real) << fault.name << ": " << fault.summary;
   }
 }
 

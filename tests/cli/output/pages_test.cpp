@@ -150,7 +150,7 @@ TEST_F(Pages, SLOW_TheLessonSiteHasWorkingLinks) {
 TEST(MatrixColumns, HaveShortHeadingsInsteadOfTheirDescriptions) {
   reports::MatrixPage page;
   for (const MatrixColumn& column : matrix_columns()) {
-    page.columns.push_back({column.code, column.name, column.summary});
+    page.columns.push_back({column.name, column.summary});
   }
   page.rows.resize(5);  // with fewer locks, the faults are rows
   std::vector<std::string> headings =
@@ -160,14 +160,16 @@ TEST(MatrixColumns, HaveShortHeadingsInsteadOfTheirDescriptions) {
 }
 
 TEST_F(Pages, AMatrixCellHasTheSeverityOfItsPage) {
-  lockstep_with({"matrix", "--locks", "sem-zset-lua", "--faults", "J+", "-o", path("matrix")});
-  ASSERT_THAT(content(path("matrix/cell.sem-zset-lua.J+.html")), HasSubstr("class=\"tag harm\""));
+  lockstep_with({"matrix", "--locks", "sem-zset-lua", "--faults", "server-clock-forward", "-o",
+                 path("matrix")});
+  ASSERT_THAT(content(path("matrix/cell.sem-zset-lua.server-clock-forward.html")),
+              HasSubstr("class=\"tag harm\""));
   EXPECT_THAT(content(path("matrix/index.html")), HasSubstr("J+.html\"><i class=\"cell harm\">"));
 }
 
 TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheWordsItShows) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
-                                 "G,fence-all", "--runs", "4", "-o", path("matrix")});
+                                 "pause,fence-all", "--runs", "4", "-o", path("matrix")});
   expect_cli_golden("matrix/lead", lead_in(content(path("matrix/index.html"))));
   expect_cli_golden("matrix/legend", ran.out.substr(0, ran.out.rfind("\n\n")));
 }

@@ -19,9 +19,12 @@ constexpr std::uint64_t seeds = 16'000;
 class KilledCampaign : public ScratchFolder {
  protected:
   std::vector<std::string> sweep(const std::string& file) const {
-    return {"sweep",      "redis-setpx", "--duration", "2s",
-            "--faults",   "pause,crash", "--runs",     std::to_string(seeds),
-            "--campaign", path(file),    "--resume",   "--workers",
+    return {"sweep",      "redis-setpx",
+            "--duration", "2s",
+            "--faults",   "pause,client-crash",
+            "--runs",     std::to_string(seeds),
+            "--campaign", path(file),
+            "--resume",   "--workers",
             "2",          "-q"};
   }
 

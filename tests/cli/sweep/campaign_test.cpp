@@ -18,8 +18,8 @@ class Campaigns : public ScratchFolder {
  protected:
   /// A sweep of 60 seeds, of which some break a promise.
   Ran sweep(const std::string& file, std::vector<std::string> more = {}) {
-    std::vector<std::string> args = {"sweep",    "redis-setpx", "--duration", "20s",
-                                     "--faults", "pause,crash", "--campaign", path(file)};
+    std::vector<std::string> args = {"sweep",    "redis-setpx",        "--duration", "20s",
+                                     "--faults", "pause,client-crash", "--campaign", path(file)};
     args.insert(args.end(), more.begin(), more.end());
     if (std::find(more.begin(), more.end(), "--runs") == more.end()) {
       args.insert(args.end(), {"--runs", "60"});
@@ -42,7 +42,7 @@ std::string without_clock(const std::string& json) {
 TEST_F(Campaigns, TellsWhatAPlainSweepTells) {
   const Ran kept = sweep("a.sqlite", {"--json"});
   const Ran plain = lockstep_with({"sweep", "redis-setpx", "--duration", "20s", "--faults",
-                                   "pause,crash", "--runs", "60", "--json"});
+                                   "pause,client-crash", "--runs", "60", "--json"});
   EXPECT_EQ(kept.code, plain.code);
   EXPECT_EQ(kept.code, ExitCode::violation);
   EXPECT_EQ(without_clock(kept.out), without_clock(plain.out));
@@ -140,7 +140,7 @@ TEST(CampaignDrawSettings, AreReadBackAsTheyWereWritten) {
   DrawOptions options;
   options.fault_every = 15s;
   for (const std::vector<std::string>& faults :
-       {std::vector<std::string>{}, {"usual"}, {"pause", "crash", "packet-loss"}}) {
+       {std::vector<std::string>{}, {"default"}, {"pause", "crash", "packet-loss"}}) {
     options.faults = faults;
     EXPECT_EQ(read_draw_settings(campaign_head(options, "swarm", 1)),
               (DrawSettings{"swarm", faults, "15 s"}));
@@ -280,9 +280,10 @@ int told_in_child(const std::vector<std::string>& args, const std::string& messa
 }
 
 TEST_F(Campaigns, AFullDiskIsOneClearErrorAndLosesNothing) {
-  const std::vector<std::string> args = {
-      "sweep",  "redis-setpx", "--duration",     "20s",       "--faults", "pause,crash", "--runs",
-      "100000", "--campaign",  path("a.sqlite"), "--workers", "1",        "-q"};
+  const std::vector<std::string> args = {"sweep",      "redis-setpx",        "--duration", "20s",
+                                         "--faults",   "pause,client-crash", "--runs",     "100000",
+                                         "--campaign", path("a.sqlite"),     "--workers",  "1",
+                                         "-q"};
   const int status = told_in_child(args, path("messages"), [] {
     const rlimit small{200'000, 200'000};
     ::setrlimit(RLIMIT_FSIZE, &small);
@@ -311,9 +312,9 @@ TEST_F(Campaigns, AReadOnlyFileIsOneClearError) {
   const std::string before = shown("a.sqlite");
   ::chmod(path("a.sqlite").c_str(), 0444);
   ::chmod(path("").c_str(), 0777);
-  std::vector<std::string> args = {"sweep",    "redis-setpx", "--duration", "20s",
-                                   "--faults", "pause,crash", "--campaign", path("a.sqlite"),
-                                   "--resume", "-q"};
+  std::vector<std::string> args = {
+      "sweep",      "redis-setpx",    "--duration", "20s", "--faults", "pause,client-crash",
+      "--campaign", path("a.sqlite"), "--resume",   "-q"};
   const int status = told_in_child(args, path("messages"), [] {
     const bool root = ::geteuid() == 0;  // who may write anything
     if (root && ::setuid(65534) != 0) ::_exit(99);

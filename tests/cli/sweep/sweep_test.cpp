@@ -141,7 +141,7 @@ TEST_F(Sweep, ThatIsToldOfNoFaultsTriesAllThatARightLockBears) {
   const Ran ran = lockstep_with({"sweep", "redis-setpx", "-n", "40"});
   EXPECT_EQ(ran.code, ExitCode::violation) << "work that is longer than its lease breaks it";
   EXPECT_EQ(run_json({"sweep", "redis-setpx", "-n", "1"}).at("faults"),
-            nlohmann::json::array({"usual"}));
+            nlohmann::json::array({"default"}));
   expect_cli_golden("sweep/default_faults", mask_numbers(ran.out));
   const Ran both = lockstep_with({"sweep", "redis-setpx", "--faults", "none,pause"});
   EXPECT_EQ(both.code, ExitCode::usage);

@@ -25,8 +25,17 @@ class CampaignEngines : public testing::Test {
   }
 
   std::vector<std::string> sweep(const std::string& file) const {
-    return {LOCKSTEP_PROGRAM, "sweep",    "redis-setpx", "--faults", "pause,crash", "--runs", "120",
-            "--campaign",     path(file), "--workers",   "1"};
+    return {LOCKSTEP_PROGRAM,
+            "sweep",
+            "redis-setpx",
+            "--faults",
+            "pause,client-crash",
+            "--runs",
+            "120",
+            "--campaign",
+            path(file),
+            "--workers",
+            "1"};
   }
 
   /// What `lockstep campaign --json` says of the file.

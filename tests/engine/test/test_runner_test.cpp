@@ -24,7 +24,7 @@ class RecordingObserver final : public JobObserver {
 };
 
 TestJob job_for_fault(const std::string& lock, const std::string& fault) {
-  TestJob job{.target = lock, .selection = selection_of(fault), .runs = 1, .workers = 1};
+  TestJob job{.target = lock, .selection = assess::selection_of(fault), .runs = 1, .workers = 1};
   job.measures_margins = false;
   job.selection.risks.insert(FaultId::contention);
   job.options.base.lock = lock;

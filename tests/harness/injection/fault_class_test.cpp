@@ -15,7 +15,7 @@ TEST(FaultClass, NeverSetsAZeroRequestTimeout) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       const Scenario scenario = aimed_scenario(*lock, fault, ResourcePolicy::none, seed);
       EXPECT_GT(scenario.lock_settings.duration("request_timeout"), Duration::zero())
-          << fault.code << ", seed " << seed;
+          << fault.name << ", seed " << seed;
     }
   }
 }

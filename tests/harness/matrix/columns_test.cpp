@@ -14,11 +14,11 @@ namespace {
 TEST(MatrixColumnTable, StartsWithAllFaultClassesInTheirOrder) {
   ASSERT_EQ(matrix_columns().size(), all_fault_classes().size() + 3);
   for (std::size_t i = 0; i < all_fault_classes().size(); ++i) {
-    EXPECT_EQ(matrix_columns()[i].code, all_fault_classes()[i].code);
+    EXPECT_EQ(matrix_columns()[i].name, all_fault_classes()[i].name);
   }
 }
 
-TEST(MatrixColumnTable, ListsOnlyFaultsThatTheColumnInjects) {
+TEST(MatrixColumnTable, EachColumnInjectsTheFaultThatSelectsIt) {
   for (std::size_t i = 0; i < all_fault_classes().size(); ++i) {
     std::set<std::string> injected;
     for (const char* lock : {"redis-setpx", "zk-seq"}) {
@@ -28,9 +28,12 @@ TEST(MatrixColumnTable, ListsOnlyFaultsThatTheColumnInjects) {
         for (const Fault& fault : scenario.faults) injected.insert(fault.kind);
       }
     }
-    const MatrixColumn& column = matrix_columns()[i];
-    EXPECT_THAT(column.faults, testing::IsSubsetOf(injected)) << column.name;
-    EXPECT_EQ(column.faults.empty(), injected.empty()) << column.name;
+    const FaultType& fault = *find_fault_type(matrix_columns()[i].fault);
+    if (fault.id == FaultId::contention || fault.id == FaultId::long_work) {
+      EXPECT_THAT(injected, testing::IsEmpty());
+    } else {
+      EXPECT_THAT(injected, testing::Contains(std::string(fault.kinds.front()))) << fault.name;
+    }
   }
 }
 

@@ -83,10 +83,10 @@ TEST(Matrix, CanLeaveOutTheCellsThatExpectAViolation) {
     left_out += cell.observed.empty();
     EXPECT_EQ(cell.observed.empty(), cell.runs == 0) << cell.fault;
     EXPECT_EQ(cell.belief_violations + cell.effect_violations, 0u) << cell.fault;
-    if (cell.fault == "G" || cell.fault == "FIFO") {
+    if (cell.fault == "pause" || cell.fault == "fairness") {
       EXPECT_EQ(cell.observed, "") << cell.fault;
     }
-    if (cell.fault == "C") {
+    if (cell.fault == "client-crash") {
       EXPECT_NE(cell.observed, "") << cell.fault;
     }
   }
@@ -100,7 +100,7 @@ TEST(Matrix, CorrectsOnlyCellsOfWhichTheSourcesSayOtherwise) {
       EXPECT_FALSE(correction.why.empty()) << row.lock;
       EXPECT_FALSE(correction.faults.empty()) << row.lock;
       for (std::size_t i = 0; i < row.cells.size(); ++i) {
-        const std::string code(all_fault_classes()[i].code);
+        const std::string code(all_fault_classes()[i].name);
         const auto& faults = correction.faults;
         if (std::find(faults.begin(), faults.end(), code) == faults.end()) continue;
         EXPECT_NE(row.cells[i], correction.expected) << row.lock << " " << code;
@@ -112,7 +112,7 @@ TEST(Matrix, CorrectsOnlyCellsOfWhichTheSourcesSayOtherwise) {
 TEST(Matrix, HandsOverACounterexampleThatCanBeRunAgain) {
   MatrixOptions options;
   options.locks = {"redis-setpx"};
-  options.faults = {"G"};
+  options.faults = {"pause"};
   options.hunt = 20;
   const auto cells = measure_matrix(options, [](const MatrixCell&) {});
   ASSERT_EQ(cells.size(), 1u);
@@ -127,12 +127,12 @@ TEST(Matrix, HandsOverACounterexampleThatCanBeRunAgain) {
 TEST(AimedScenario, IsAFunctionOfItsCellAndSeedAndIsSound) {
   const Backend& backend = *find_backend("redis-setpx");
   for (const FaultClass& fault_class : all_fault_classes()) {
-    if (fault_class.code == "Fo" && backend.fail_over == nullptr) continue;
+    if (fault_class.name == "failover" && backend.fail_over == nullptr) continue;
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       const Scenario scenario = aimed_scenario(backend, fault_class, ResourcePolicy::none, seed);
       EXPECT_EQ(scenario, aimed_scenario(backend, fault_class, ResourcePolicy::none, seed));
       for (const Problem& problem : problems_of(scenario)) {
-        ADD_FAILURE() << fault_class.code << " seed " << seed << ": " << problem.where << " "
+        ADD_FAILURE() << fault_class.name << " seed " << seed << ": " << problem.where << " "
                       << problem.what;
       }
     }

@@ -30,10 +30,10 @@ run_application() {
 
 case $2 in
   skipped-queue)
-    expect 1 test ./queue_worker.py --service zookeeper --faults crash --quick
+    expect 1 test ./queue_worker.py --service zookeeper --faults client-crash --quick
     says "getChildren /job"
     says "List the queue again after waking"
-    expect 0 test './queue_worker.py recheck' --service zookeeper --faults crash --quick
+    expect 0 test './queue_worker.py recheck' --service zookeeper --faults client-crash --quick
     ;;
   kazoo)
     run_application zookeeper ./recipes.py

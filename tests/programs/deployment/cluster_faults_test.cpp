@@ -209,8 +209,8 @@ while True:
 TEST_F(DeeperClusterFaults, SLOW_ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
   const std::string app = cluster("");
   const auto result_with = [&](const std::string& threads) {
-    const std::string text = lockstep_with({"test", app, "--faults", "crash", "--runs", "20", "-j",
-                                            threads, "--findings", "none", "-v"})
+    const std::string text = lockstep_with({"test", app, "--faults", "client-crash", "--runs", "20",
+                                            "-j", threads, "--findings", "none", "-v"})
                                  .out;
     return text.substr(0, text.rfind(" runs"));
   };

@@ -235,8 +235,8 @@ TEST_F(Clusters, MistakesInTheDescriptionAreNamed) {
 }
 
 TEST_F(Clusters, ASweepDrawsEveryKindOfFaultAmongTheServers) {
-  const DrawOptions options{scenario_with("replicas = 5\ncommand = 'true'\nprocess = 'x'\n"),
-                            cluster_fault_kinds()};
+  const Scenario base = scenario_with("replicas = 5\ncommand = 'true'\nprocess = 'x'\n");
+  const DrawOptions options{base, cluster_fault_names(base)};
   std::set<std::string> drawn;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     const Scenario scenario = draw(options, seed);
@@ -281,8 +281,8 @@ TEST_F(ClustersWithoutClients, SLOW_ACorrectElectionPassesAndOneWithoutAMajority
 }
 
 TEST_F(ClustersWithoutClients, NoGeneratedFaultWaitsForAGrant) {
-  const DrawOptions options{scenario_with("replicas = 3\ncommand = 'true'\n", {}, ""),
-                            cluster_fault_kinds()};
+  const Scenario base = scenario_with("replicas = 3\ncommand = 'true'\n", {}, "");
+  const DrawOptions options{base, cluster_fault_names(base)};
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const Scenario scenario = draw(options, seed);
     ASSERT_THAT(problems_of(scenario), testing::IsEmpty());

@@ -13,7 +13,7 @@ export LOCKSTEP_CACHE=$work/cache
 cd "$(dirname "$0")/../../../examples/clusters"
 
 # Exit code 1 is a violation, which these faults may cause.
-"$lockstep" run "./$worker" --service "$service" --faults crash,power-loss --duration 8s \
+"$lockstep" run "./$worker" --service "$service" --faults client-crash,server-restart,power-loss --duration 8s \
   -o "$work/run" -q || [[ $? == 1 ]]
 grep -q '^\[\[faults\]\]' "$work/run/scenario.toml"
 for ((i = 1; i < processes; i++)); do

@@ -17,7 +17,7 @@ cp "$candidate" candidate
 
 if [[ $check == digest ]]; then
   # Exit code 1 is a violation, which these faults may cause.
-  "$lockstep" run ./candidate --service kubernetes --faults pause,crash --fault-every 5s \
+  "$lockstep" run ./candidate --service kubernetes --faults pause,client-crash --fault-every 5s \
     --duration 15s -o run -q || [[ $? == 1 ]]
   grep -q '^\[\[faults\]\]' run/scenario.toml
   grep -q '"holds"' run/node.client-*.log

@@ -35,7 +35,7 @@ while True:
 )",
              "");
   const nlohmann::json result =
-      run_json({"test", deployment, "--faults", "crash", "--findings", "none"});
+      run_json({"test", deployment, "--faults", "client-crash", "--findings", "none"});
   EXPECT_NEAR(result.at("lease_ms").get<double>(), 8000, 300) << result.dump(2);
 }
 

@@ -24,7 +24,7 @@ sweep redis-setpx -f pause -n 4 --campaign a.sqlite
 campaign a.sqlite --shrink
 merge b.sqlite a.sqlite
 envelope redis-setpx --x pause=0..20s --y lease=1s..30s --runs 1 --columns 2
-matrix -l redis-setpx -f 0,G -n 1
+matrix -l redis-setpx -f contention,pause -n 1
 exhaust redis-setpx -c 2
 demo -o demo
 new lock mine

@@ -25,11 +25,10 @@ MatrixPageCell cell(std::string observed, std::string expected) {
 MatrixPage small_matrix() {
   MatrixPage matrix;
   matrix.command = "lockstep matrix";
-  matrix.columns = {{"G", "client-pause", "a client pauses"},
-                    {"C", "client-crash", "a client crashes"}};
+  matrix.columns = {{"pause", "a client pauses"}, {"client-crash", "a client crashes"}};
   matrix.rows.push_back({"redis-setpx", "SET NX PX", "no two hold it at once", "RD", "redis", {}});
   matrix.rows[0].cells = {cell("V", "V"), cell(".", ".")};
-  matrix.rows[0].cells[0].timeline = "cell.redis-setpx.G.html";
+  matrix.rows[0].cells[0].timeline = "cell.redis-setpx.pause.html";
   return matrix;
 }
 
@@ -47,7 +46,7 @@ std::string recommendation(const MatrixPage& matrix) {
 
 TEST(MatrixPage, LinksAFailingCellToItsCounterexample) {
   const std::string page = matrix_page(small_matrix());
-  EXPECT_THAT(page, HasSubstr("<a href=\"cell.redis-setpx.G.html\"><i class=\"cell doubt\">"));
+  EXPECT_THAT(page, HasSubstr("<a href=\"cell.redis-setpx.pause.html\"><i class=\"cell doubt\">"));
   EXPECT_THAT(page, HasSubstr("2 results from 20 runs: 2 as expected<"));
   EXPECT_THAT(all_between(page, "<td ", "="), ElementsAre("title", "title"));
 }
@@ -78,13 +77,12 @@ TEST(MatrixPage, OnlyDataDamageIsRed) {
 
 TEST(MatrixPage, AssignsEachLockToATier) {
   MatrixPage matrix = small_matrix();
-  matrix.columns.push_back(
-      {"fence-all", "fence-all", "a resource that checks tokens on reads, too"});
+  matrix.columns.push_back({"fence-all", "a resource that checks tokens on reads, too"});
   matrix.rows[0].cells.push_back(cell("-", "-"));
   const std::string no_tokens = recommendation(matrix);
   matrix.rows[0].has_tokens = true;
   const std::string unfenced = recommendation(matrix);
-  matrix.rows[0].cells[2] = cell("ok, Rn Fo: F", "ok, Rn Fo: F");
+  matrix.rows[0].cells[2] = cell("ok, state-loss failover: F", "ok, state-loss failover: F");
   const std::string fencing_fails = recommendation(matrix);
   matrix.rows[0].cells[2] = cell("ok", "ok");
   std::string all = no_tokens + unfenced + fencing_fails + recommendation(matrix);
@@ -116,17 +114,17 @@ TEST(MatrixPage, DoesNotRecommendAPartlyTestedLock) {
 TEST(MatrixPage, InterpretsTheCodesOfTheTokenAndFifoColumns) {
   const auto page_with = [](const std::string& column, const std::string& code) {
     MatrixPage matrix = small_matrix();
-    matrix.columns = {{column, "", ""}};
+    matrix.columns = {{column, ""}};
     matrix.rows[0].cells = {cell(code, code)};
     return matrix_page(matrix);
   };
   EXPECT_THAT(page_with("fence-all", "ok"), HasSubstr(">ok</span>"));
-  EXPECT_THAT(page_with("fence-all", "ok, Fo: ok"), HasSubstr(">ok</span>"));
-  EXPECT_THAT(page_with("fence-all", "ok, Fo: F"), HasSubstr(">lost update</span>"));
+  EXPECT_THAT(page_with("fence-all", "ok, failover: ok"), HasSubstr(">ok</span>"));
+  EXPECT_THAT(page_with("fence-all", "ok, failover: F"), HasSubstr(">lost update</span>"));
   EXPECT_THAT(page_with("fence-writes", "f"), HasSubstr(">lost update</span>"));
   EXPECT_THAT(page_with("fence-writes", "d"), HasSubstr(">rejected</span>"));
-  EXPECT_THAT(page_with("FIFO", "yes"), HasSubstr(">in order</span>"));
-  EXPECT_THAT(page_with("FIFO", "no"), HasSubstr(">any order</span>"));
+  EXPECT_THAT(page_with("fairness", "yes"), HasSubstr(">in order</span>"));
+  EXPECT_THAT(page_with("fairness", "no"), HasSubstr(">any order</span>"));
 }
 
 TEST(MatrixPage, MarksUnexpectedInconclusiveAndAnnotatedCells) {

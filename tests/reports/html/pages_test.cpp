@@ -52,7 +52,7 @@ std::string sample_matrix_page(const std::string& s) {
   const MatrixPageCell failed{"V", s, s, false, true, true, 10, 8, s};
   const MatrixPageCell unordered{"no", "no", "", true, false, true, 10, 0, ""};
   return matrix_page({.command = s,
-                      .columns = {{s, s, s}, {"FIFO", s, s}, {"C", s, s}},
+                      .columns = {{s, s}, {"fairness", s}, {"client-crash", s}},
                       .rows = {{s, s, s, s, s, {failed, unordered, MatrixPageCell()}}}});
 }
 

@@ -77,11 +77,11 @@ test("shrink, odds, envelope", () => {
 });
 
 test("matrix, libraries, exhaust", () => {
-  prints("libraries", "redis-py", "-f", "none", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../data/libraries`);
-  prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "0,G,fence-writes,FIFO", "-n", "2", "-o", "grid");
+  prints("libraries", "redis-py", "-f", "contention", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../data/libraries`);
+  prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "contention,pause,fence-writes,fairness", "-n", "2", "-o", "grid");
   valid("verbs.schema.json", JSON.parse(written("grid/matrix.json")));
   prints("exhaust", "redis-setpx", "--max-faults", "1", "-c", "2");
-  prints("exhaust", "redis-setpx-lease", "--max-faults", "1", "-c", "2", "--faults", "lost");
+  prints("exhaust", "redis-setpx-lease", "--max-faults", "1", "-c", "2", "--faults", "partition");
 });
 
 test("check, of a circle and with a linearization", () => {
