@@ -86,7 +86,7 @@ lockstep_unity_group(formats history/json_operation import/initial_state
   scenario/write)
 lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   logs/servers/etcd_watch logs/servers/postgres_log
-  scenario/saved_outcome syntax/edn syntax/flat_object syntax/json_depth syntax/json_objects
+  scenario/saved_outcome syntax/edn syntax/json_depth syntax/json_objects
   syntax/json_writer syntax/placed_json syntax/table_rows syntax/toml_depth text/blank_lines
   text/clean_name text/decoding text/gzip text/pages_ahead text/shell_word text/unicode text/utf8
   time/month_names time/zone_names)
