@@ -8,7 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/damage.hpp"
-#include "core/fault_table.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
