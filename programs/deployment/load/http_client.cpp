@@ -171,7 +171,8 @@ std::string target_of(const std::string& path, const Variables& values) {
   std::string link = fill_in_escaped(path.substr(0, end), values, without_controls);
   if (const std::size_t scheme = link.find("://"); scheme < link.find('/'))
     link.erase(0, link.find('/', scheme + 3));
-  const std::string target = link + fill_in_escaped(path.substr(end), values, percent_encoded);
+  const auto encoded = [](const std::string& value) { return percent_encoded(value); };
+  const std::string target = link + fill_in_escaped(path.substr(end), values, encoded);
   return target.starts_with('/') ? target : "/" + target;
 }
 
