@@ -22,12 +22,17 @@ bool has_parameter(const Scenario& scenario, const std::string& name) {
          declares(find_workload(scenario.workload), name);
 }
 
-std::string resolve_setting_alias(const std::string& name, const Scenario& scenario) {
+std::string parameter_named(const std::string& name, const Scenario& scenario) {
   const Backend* lock = find_backend(scenario.lock);
-  if (has_parameter(scenario, name) || lock == nullptr || (name != "ttl" && name != "lease"))
-    return name;
-  if (declares(lock, "lease")) return "lease";
-  return declares(lock, lock->lease) ? std::string(lock->lease) : name;
+  const bool is_role = name == "lease" && !has_parameter(scenario, name);
+  return is_role && lock != nullptr && declares(lock, lock->lease) ? std::string(lock->lease)
+                                                                   : name;
+}
+
+std::string current_setting(std::string stored, const std::string& lock) {
+  const bool is_old =
+      stored.substr(0, stored.find('=')) == "ttl" && !declares(find_backend(lock), "ttl");
+  return is_old ? stored.replace(0, 3, "lease") : stored;
 }
 
 FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
@@ -36,7 +41,8 @@ FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
   const Workload* workload = find_workload(scenario.workload);
   std::vector<RawSetting> lock_settings = file.lock_settings;
   for (RawSetting& setting : lock_settings) {
-    const std::string name = resolve_setting_alias(setting.name, scenario);
+    const std::string name =
+        parameter_named(current_setting(setting.name, scenario.lock), scenario);
     if (name != setting.name && std::ranges::count(lock_settings, name, &RawSetting::name) > 0) {
       return misread(setting.name_at,
                      fmt::format("{} and {} are the same setting", setting.name, name),

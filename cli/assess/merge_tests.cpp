@@ -101,7 +101,7 @@ Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext co
     }
     save_finding(shards->findings[merged->sources[i]], name_of(in_shards[i]), finding, report);
     // A single run cannot show that it matches no serial order.
-    const char* const verb = finding.id == not_serializable_risk ? "test" : "explain";
+    const char* const verb = finding.id == not_serializable_risk ? "test" : "replay";
     finding.reproduce =
         finding.saved.empty()
             ? context.command(verb, path_in(request.out, reports::scenario_file_of(finding)))

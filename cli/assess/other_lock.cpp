@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/input/aliases.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "engine/resolved_scenario.hpp"
 
@@ -20,7 +19,7 @@ Scenario lock_and_workload_of(const ScenarioRequest& request) {
 }
 
 std::string parameter_set_by(const std::string& setting, const Scenario& scenario) {
-  return resolve_setting_alias(setting.substr(0, setting.find('=')), scenario);
+  return parameter_named(setting.substr(0, setting.find('=')), scenario);
 }
 
 /// Gives `other` the workload, the clients, the duration and the settings of `typed`. It leaves out

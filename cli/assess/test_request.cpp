@@ -9,7 +9,6 @@
 #include "cli/assess/accept_option.hpp"
 #include "cli/assess/findings_option.hpp"
 #include "cli/assess/other_lock.hpp"
-#include "cli/input/aliases.hpp"
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/input/unknown_name.hpp"

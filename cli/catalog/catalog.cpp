@@ -284,7 +284,6 @@ std::string describe_setting(const Parameter& parameter) {
   if (parameter.limits)
     text += fmt::format(" ({} to {})", to_text(parameter.limits->least),
                         to_text(parameter.limits->most));
-  if (parameter.name == "lease") text += " [alias: ttl]";
   return text;
 }
 

@@ -7,7 +7,6 @@
 #include "backends/limits.hpp"
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/content.hpp"
-#include "cli/input/aliases.hpp"
 #include "cli/libraries/columns.hpp"
 #include "cli/libraries/setup.hpp"
 #include "cli/verbs.hpp"
@@ -141,7 +140,6 @@ class Completer {
     offer_parameters(lock->parameters);
     if (const Workload* workload = find_workload(scenario.workload))
       offer_parameters(workload->parameters);
-    if (resolve_setting_alias("ttl", scenario) == "lease") offer("ttl=", "alias of lease");
   }
 
   void offer_parameters(const std::vector<Parameter>& parameters) {

@@ -11,7 +11,7 @@ void resolve_aliases(ScenarioRequest& request) {
   for (std::string& setting : request.settings) {
     const std::string name = setting.substr(0, setting.find('='));
     // Only this name also fits the other locks of the command.
-    if (resolve_setting_alias(name, named) == "lease") setting.replace(0, name.size(), "lease");
+    if (parameter_named(name, named) == "lease") setting.replace(0, name.size(), "lease");
   }
 }
 

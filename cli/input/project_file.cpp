@@ -4,7 +4,9 @@
 #include <filesystem>
 
 #include "cli/input/deployment_source.hpp"
+#include "engine/resolved_scenario.hpp"
 #include "engine/saved/finding_files.hpp"
+#include "formats/scenario/old_names.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 
 namespace lockstep {
@@ -33,6 +35,9 @@ Checked<ProjectFile> project_file_of(const std::string& target) {
   if (!text) return ProjectFile();  // Whoever reads the deployment explains that.
   FileResult<deployment::TestSettings> test = deployment::read_test_settings(*text);
   if (!test) return bad_file(path, *text, test.error());
+  for (std::string& fault : test->faults) fault = std::string(current_name(fault));
+  if (test->resource) test->resource = std::string(current_name(*test->resource));
+  for (std::string& setting : test->settings) setting = current_setting(setting, test->target);
   return ProjectFile{path, std::move(*test)};
 }
 

@@ -8,7 +8,6 @@
 #include <limits>
 
 #include "backends/backend.hpp"
-#include "cli/input/aliases.hpp"
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/project_file.hpp"
 #include "cli/input/scenario_file.hpp"
@@ -102,7 +101,7 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
     return wrong_usage("--set needs a name and a value", where,
                        "write NAME=VALUE, such as --set lease=10s");
   }
-  const std::string name = resolve_setting_alias(setting.substr(0, equals), scenario);
+  const std::string name = parameter_named(setting.substr(0, equals), scenario);
   std::vector<std::string> known = program_options_of(scenario);
   if (std::ranges::count(known, name) > 0) {
     const auto done = set_program_option(scenario.programs, name, setting.substr(equals + 1));
@@ -267,7 +266,7 @@ std::vector<std::string> given_in(const ScenarioRequest& request, const Scenario
   if (request.clients) given.emplace_back("clients");
   if (request.duration) given.emplace_back("duration");
   for (const std::string& setting : request.settings) {
-    given.push_back(resolve_setting_alias(setting.substr(0, setting.find('=')), base));
+    given.push_back(parameter_named(setting.substr(0, setting.find('=')), base));
   }
   // A named fault may change a lock's default settings, but not those of a scenario.
   if (find_backend(request.lock) == nullptr && !request.faults.empty()) {

@@ -9,7 +9,7 @@
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/scaffold/app_draft.hpp"
-#include "formats/history/detect.hpp"
+#include "engine/resolved_scenario.hpp"
 #include "formats/scenario/old_names.hpp"
 #include "formats/syntax/placed_json.hpp"
 #include "formats/text/shell_word.hpp"
@@ -46,12 +46,15 @@ class OldCheck {
     for (const char* field : {"faults", "resource", "accept"}) {
       for (std::string& word : fields_[field]) word = std::string(current_name(word));
     }
-    for (std::string& setting : fields_["settings"]) {
-      // Every lock accepts "lease", also if it calls that setting "ttl".
-      if (setting.starts_with("ttl=")) setting.replace(0, 3, "lease");
-    }
+    for (std::string& setting : fields_["settings"])
+      setting = current_setting(setting, one("lock").value_or(""));
+    std::vector<std::string>& faults = fields_["faults"];
+    if (std::erase(faults, "crash") > 0)
+      faults.insert(faults.end(), {"client-crash", "server-restart"});
+    if (std::erase(faults, "clock-jump") > 0)
+      faults.insert(faults.end(), {"client-clock-jump", "server-clock-jump"});
     // A sweep has default faults, but a check had none.
-    if (!is_test() && all("faults").empty()) fields_["faults"] = {"none"};
+    if (!is_test() && faults.empty()) faults = {"none"};
   }
 
   std::string name() const { return one("name").value_or("unnamed"); }

@@ -13,7 +13,7 @@ constexpr std::string_view current_name(std::string_view stored) {
       {"gc-pause", "pause"},      {"delay", "message-delay"}, {"loss", "packet-loss"},
       {"RP0", "unfenced"},        {"RP1", "fence-writes"},    {"RP2", "fence-all"},
       {"RP3", "compare-version"}, {"RP4", "same-store"},      {"usual", "default"},
-      {"deadlock", "stuck-lock"}, {"usual", "default"}};
+      {"deadlock", "stuck-lock"}};
   for (const auto& [old_name, name] : renamed) {
     if (stored == old_name) return name;
   }

@@ -470,9 +470,6 @@ Result<Axis> parse_axis(const std::string& text, const Scenario& base) {
     if (axis.name == one.kind) known = &one;
   }
   if (known != nullptr) axis.name = known->kind;  // JSON has the same name for both spellings
-  if (axis.name == "ttl" && setting_of(base, "ttl") == nullptr) {
-    axis.name = find_backend(base.lock)->lease;
-  }
   const SettingValue* setting = setting_of(base, axis.name);
   if (known == nullptr && setting == nullptr) {
     return invalid(fmt::format("\"{}\" cannot be an axis; use a setting of {} or {}, or one of: {}",

@@ -26,7 +26,6 @@ CASES = {
     "run redlock --workload inv\t": "inventory",
     "run --seed 1 gcs\t": "gcs-lock",
     "run write-after-pause-f\t": "write-after-pause-fixed",
-    "run redlock --set tt\t5s": "ttl=5s",
     "run redlock --set appendfsync=al\t": "appendfsync=always",
     "matrix --faults long\t": "long-work",
     "lesson the-he\t": "the-herd",

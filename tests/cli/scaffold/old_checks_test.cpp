@@ -5,7 +5,6 @@
 #include "cli/scaffold/old_checks.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/worker_lock.hpp"
-#include "programs/workers/command.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -64,7 +63,7 @@ TEST_F(OldChecks, OfEveryReleaseBecomeOneValidCommandEach) {
     EXPECT_EQ(commands_in("copy").size(),
               nlohmann::json::parse(content(released))["checks"].size());
     for (const std::string& command : commands_in("copy"))
-      EXPECT_TRUE(read_command_line(workers::split_command(command))) << command;
+      EXPECT_TRUE(read_command_line(split_at(command, " "))) << command;
   }
 }
 
@@ -76,7 +75,7 @@ TEST_F(OldChecks, ThatPassedStillPassAndTheirLockIsTested) {
               ElementsAre("sweep redis-setpx --faults none --runs 50 --expect safe",
                           "sweep redis-setpx --faults pause --runs 100 --expect violation"));
   for (const std::string& command : commands_in())
-    EXPECT_EQ(lockstep_with(workers::split_command(command)).code, ExitCode::met) << command;
+    EXPECT_EQ(lockstep_with(split_at(command, " ")).code, ExitCode::met) << command;
   EXPECT_EQ(run_json({"test", "--quick", "--faults", "pause"}).at("status"), "risk");
 }
 
