@@ -93,3 +93,4 @@ Checked<CheckCase> follow_check(const CheckRequest& request, const Model& model,
 }
 
 }  // namespace lockstep
+#include "core/fault_kinds.hpp"  // TEMPORARY
