@@ -73,7 +73,7 @@ std::string inline_table(const std::vector<std::string>& assignments) {
 }
 
 std::string toml_text(const toml::table& table, const std::string& name) {
-  std::string values = name.empty() ? "" : fmt::format("\n[{}]\n", name);
+  std::string values;
   std::string tables;
   const auto add_table = [&tables](const std::string& header, const toml::node& content) {
     tables += fmt::format("\n{}\n", header);
@@ -89,7 +89,8 @@ std::string toml_text(const toml::table& table, const std::string& name) {
       values += fmt::format("{} = {}\n", key, inline_text(*node));
     }
   }
-  return values + tables;
+  if (name.empty() || values.empty()) return values + tables;
+  return fmt::format("\n[{}]\n{}{}", name, values, tables);
 }
 
 }  // namespace lockstep::scenario_file
