@@ -4,12 +4,11 @@
 #include <string>
 #include <vector>
 
+#include "checker/usage/lock_operations.hpp"
 #include "core/events.hpp"
 #include "core/record.hpp"
 
 namespace lockstep {
-
-using Requests = std::vector<const Event*>;
 
 /// Whether the request changed or locked something, or may have done so unseen.
 bool is_change(const Event& request);

@@ -5,6 +5,7 @@
 #include <ranges>
 #include <span>
 
+#include "checker/usage/lock_operations.hpp"
 #include "core/digest.hpp"
 #include "core/row_stores.hpp"
 #include "core/without_ids.hpp"
@@ -19,8 +20,6 @@ constexpr std::size_t most_learned_holds = 512;
 
 /// A program sends its release within this time of its `releases` line.
 constexpr Duration longest_delay_of_release = 200ms;
-
-using Requests = std::vector<const Event*>;
 
 /// What a client sent between its previous report and a hold.
 struct LeadUp {

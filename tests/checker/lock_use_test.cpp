@@ -216,6 +216,17 @@ TEST_F(UsedLock, AClientWaitsToBeWokenOnlyWhileItsRequestOrSubscriptionLasts) {
   for (const Duration at : {2s, 6s, 10s}) EXPECT_FALSE(is_blocked(at));
 }
 
+TEST_F(UsedLock, OnlyAWriteThatDependsOnItsKeyCanExcludeOthers) {
+  sends(0, "SET", "plain", 1s);
+  sends(0, "SETNX", "created", 2s).accesses[0].is_conditional = true;
+  sends(1, "GET", "checked", 3s).database = "2";
+  sends(1, "SET", "checked", 4s).database = "2";
+  const Waits waits(log, {});
+  EXPECT_THAT(waits.conditional_keys(), testing::ElementsAre("[db2]checked", "created"));
+  EXPECT_THAT(waits.last_tests("app-1"),
+              testing::ElementsAre(testing::Pair("created", WorldTime(2s))));
+}
+
 TEST_F(UsedLock, AWatchCountsUntilTheClientSendsAnotherRequest) {
   sends(1, "GET", "key", 1s).facts = {{SessionFact::Kind::watched, "key"}};
   sends(1, "DEL", "own", 3s);

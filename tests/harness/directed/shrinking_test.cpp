@@ -3,6 +3,7 @@
 
 #include "findings/diagnosis/diagnosis.hpp"
 #include "harness/directed/load_shrinking.hpp"
+#include "harness/directed/suspected_races.hpp"
 #include "harness/directed/window_search.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
@@ -85,6 +86,24 @@ TEST(LoadShrinking, ARaceForTheLastItemKeepsTheRequestsBeforeIt) {
   const Order order = order_in(explained(app.busy_run_with_overlap("INCR sold"), app).scenario);
   EXPECT_EQ(order.units.size(), 4U);
   EXPECT_EQ(order.stopped, 2U);
+}
+
+TEST(LoadShrinking, TriesTheStopsInDamagedDataFirstAndThoseAtALockLast) {
+  FakeApplication app = counter_with([](FakeRequest& request) {
+    request.add_one("sum");
+    request.add_one("hits");
+    if (request.lock("mutex", 10s)) request.unlock("mutex");
+    return 200;
+  });
+  const Outcome busy = app.busy_run();
+  const Outcome serial = app.run_one(with_order(busy.scenario, serial_order_of(busy, app, 2s)));
+  std::vector<std::string> stops;
+  for (const SuspectedRace& race : suspected_races_in(serial, {"sum"})) {
+    if (race.promise < SuspectedRace::Promise::three_units) stops.push_back(race.order.stop.name);
+  }
+  EXPECT_THAT(stops,
+              testing::ElementsAre(tests::stop_before("SET sum"), tests::stop_before("SET hits"),
+                                   tests::stop_before("GET hits")));
 }
 
 TEST(LoadShrinking, ABugWithoutConcurrencyGetsTheFirstRequestThatShowsIt) {
