@@ -126,7 +126,9 @@ class SuspectFinder {
 
   void add(const Positions& chosen) {
     const std::size_t first = chosen.front();
-    const Footprint& unit = units_[first];
+    // An uncommitted write only blocks one rival, but a third unit may notice the ID that it drew.
+    const Footprint unit = without_uses(
+        units_[first], [&](const DataUse& use) { return !use.is_visible && chosen.size() == 2; });
     const RowMatch rows = chosen.size() > 2 ? RowMatch::any_rows : RowMatch::same_rows;
     std::vector<Footprint> rivals;
     for (const std::size_t rival : std::span(chosen).subspan(1)) {
