@@ -210,7 +210,7 @@ class CaseSorter {
 }  // namespace
 
 bool have_met(const ReplayedRequest& one, const ReplayedRequest& other) {
-  return !directed::conflicts_of(one.summary.footprint, {other.summary.footprint}).empty();
+  return !conflicts_of(one.summary.footprint, {other.summary.footprint}).empty();
 }
 
 std::vector<RequestCase> cases_of(const ReplayedRecording& recording,

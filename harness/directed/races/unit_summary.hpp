@@ -11,8 +11,6 @@
 
 namespace lockstep::directed {
 
-using lockstep::conflicts_of;
-
 /// What the programs do without any request.
 struct Background {
   /// Their shapes, each after the group of programs that sends it.

@@ -34,7 +34,7 @@ def work(seconds=1):
     Outcome outcome = run(scenario, {.trace = true});
     outcome.kept_for = {property};
     find_needed_faults(outcome);
-    diagnosis = diagnose(outcome).value_or(Diagnosis());
+    diagnosis = lockstep::diagnose(outcome).value_or(Diagnosis());
     EXPECT_EQ(diagnosis.property, property);
     for (const StoryStep& step : diagnosis.evidence) {
       evidence.push_back(step.who + " " + step.text);

@@ -29,7 +29,7 @@ class HistoryOfALock : public Workers {
     outcome.kept_for = {property};
     find_needed_faults(outcome);
     if (wants_lines) find_source_lines(outcome);
-    diagnosis = diagnose(outcome).value_or(Diagnosis());
+    diagnosis = lockstep::diagnose(outcome).value_or(Diagnosis());
     EXPECT_EQ(diagnosis.property, property);
     for (const StoryStep& step : diagnosis.evidence) evidence.push_back(step.who + " " + step.text);
   }
