@@ -71,7 +71,7 @@ void complete_request(Command& command, const Request& request) {
 }
 
 Checked<ExitCode> run_request(Request& request, Terminal& terminal,
-                              std::vector<std::string> plugins, std::string& status) {
+                              std::vector<std::string> plugins) {
   plugins.insert(plugins.end(), request.plugins.begin(), request.plugins.end());
   // The commands that the output suggests may name a file that has no project.
   std::vector<std::string> suggested = request.plugins;
@@ -88,8 +88,7 @@ Checked<ExitCode> run_request(Request& request, Terminal& terminal,
   }
   std::visit([&](auto& chosen) { complete_request(chosen, request); }, request.verb);
   if (const auto safe = check_nothing_is_lost(request); !safe) return complain(safe.error());
-  return std::visit(Dispatch{{terminal, request.json, suggested, request.verbose, &status}},
-                    request.verb);
+  return std::visit(Dispatch{{terminal, request.json, suggested, request.verbose}}, request.verb);
 }
 
 /// These commands keep running after they have printed their JSON, so they complete it themselves.
@@ -117,8 +116,7 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
   for (std::size_t i = 1; i < args.size(); ++i) {
     if (args[i - 1] != "-o" && args[i - 1] != "--output") terminal.arguments.push_back(args[i]);
   }
-  std::string status;
-  if (!request.json) return run_request(request, terminal, std::move(plugins), status);
+  if (!request.json) return run_request(request, terminal, std::move(plugins));
   std::ostringstream json;
   Terminal buffered{prints_while_running(request) ? terminal.out : json,
                     terminal.err,
@@ -130,9 +128,9 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
                     terminal.environment,
                     terminal.width,
                     terminal.arguments};
-  Checked<ExitCode> code = run_request(request, buffered, std::move(plugins), status);
+  Checked<ExitCode> code = run_request(request, buffered, std::move(plugins));
   terminal.out << (!code && json.view().empty() ? error_json(request.command, code.error())
-                                                : with_envelope(json.str(), request.command, status,
+                                                : with_envelope(json.str(), request.command,
                                                                 code ? *code : code.error().code));
   return code;
 }

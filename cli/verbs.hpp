@@ -17,12 +17,6 @@ struct VerbContext {
   bool json = false;
   std::vector<std::string> plugins{};  // those of the command line
   bool verbose = false;
-  /// The `status` of the JSON output, if the exit code does not say enough.
-  std::string* status = nullptr;
-
-  void set_status(std::string_view name) const {
-    if (status != nullptr) *status = name;
-  }
 
   /// "lockstep replay --plugin ./libmine.so": the beginning of a command to go on with.
   std::string command(std::string_view verb) const;

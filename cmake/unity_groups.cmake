@@ -100,8 +100,8 @@ lockstep_unity_group(findings diagnosis/assumption diagnosis/incident diagnosis/
   diagnosis/question diagnosis/reason diagnosis/reason_clocks diagnosis/reason_missed_renewal
   diagnosis/reason_of_verdict diagnosis/remedy diagnosis/requested_lease diagnosis/servers
   diagnosis/severity diagnosis/story diagnosis/timeline_lanes diagnosis/traced diagnosis/warnings)
-lockstep_unity_group(reports report export/check_report export/edn export/graphviz export/markdown
-  export/perfetto export/sarif export/shiviz html/campaign_page html/html html/library_report
+lockstep_unity_group(reports report export/check_report export/edn export/graphviz
+  export/perfetto export/sarif export/shiviz html/html html/library_report
   html/recording_page html/run_summary html/timeline html/picture/failover)
 lockstep_unity_group(reports export/outcome_json html/libraries_page html/prevention
   html/picture/lanes html/picture/moments html/picture/causal_order html/picture/messages
@@ -116,7 +116,7 @@ lockstep_unity_group(findings diagnosis/cause/history_of_holds diagnosis/cause/h
   diagnosis/cause/history_steps diagnosis/cause/lock_data diagnosis/cause/message_history
   diagnosis/cause/request_code diagnosis/cause/missing_item diagnosis/code_excerpts)
 lockstep_unity_group(reports html/matrix_page html/timeline_data html/picture/names
-  html/picture/passing_run text/sweep_text text/text)
+  html/picture/passing_run text/text)
 lockstep_unity_group(harness contained contention directed_faults distrust draw plug_in problems
   quorum recorder
   recorder_store recorder_trace run shrink analysis/counterfactual injection/aim
@@ -167,14 +167,14 @@ lockstep_unity_group(cli check/follow output/file support/complaint support/inte
   support/out_of_memory)
 lockstep_unity_group(cli check/follow_check check/initial_state check/order_graph check/streaming
   check/verb_check commands/verb_shrink output/envelope_files
-  output/envelope_page scaffold/new_project sweep/coverage sweep/see_again)
-lockstep_unity_group(cli commands/verb_demo sweep/job)
+  output/envelope_page scaffold/new_project)
+lockstep_unity_group(cli commands/verb_demo)
 lockstep_unity_group(cli commands/verb_envelope commands/verb_replay
   libraries/cells output/shrink_files sweep/progress)
 lockstep_unity_group(cli commands/verb_exhaust scaffold/verb_new)
 lockstep_unity_group(cli commands/verb_run
-  input/scenario_source output/run_files sweep/verb_sweep sweep/verdict)
-lockstep_unity_group(cli commands/verb_list commands/verb_matrix sweep/campaign_rows)
+  input/scenario_source output/run_files sweep/verb_sweep)
+lockstep_unity_group(cli commands/verb_list commands/verb_matrix)
 lockstep_unity_group(cli commands/verb_odds sweep/verb_campaign)
 lockstep_unity_group(cli libraries/verb_libraries sweep/files)
 lockstep_unity_group(cli grammar/command grammar/check_command grammar/compare_commands

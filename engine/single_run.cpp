@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checker/violation.hpp"
+#include "engine/test/misconduct_words.hpp"
 #include "formats/wording/plugin_flags.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/run.hpp"
@@ -22,6 +23,16 @@ void add_trace(Outcome& outcome, const Bounds& bounds) {
   if (!outcome.trace.entries.empty() || outcome.stats.events > max_traced_events) return;
   Outcome traced = timed_run(outcome.scenario, true, bounds).outcome;
   if (traced.digest == outcome.digest) outcome = std::move(traced);
+}
+
+/// Empty selects the worst damage, which is also what a risk is about.
+std::vector<std::string> properties_to_explain(const Outcome& outcome, const assess::Rating& rating,
+                                               const assess::Requirement& requirement,
+                                               const NamedScenario* saved) {
+  if (rating.symptom && !requirement.properties.empty()) return requirement.properties;
+  if (saved != nullptr && first_violation_of(outcome) != nullptr) return saved->about.violates;
+  if (rating.symptom && rating.symptom->kind == FindingKind::bug) return {rating.symptom->property};
+  return {};
 }
 
 }  // namespace
@@ -58,22 +69,24 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed,
   find_source_lines(outcome);
 }
 
-void prepare_diagnosis(Outcome& outcome, const NamedScenario* saved, const Bounds& bounds) {
-  if (first_violation_of(outcome) == nullptr) return;
-  if (saved == nullptr) saved = known_bug_of(outcome.scenario);
-  const bool repeatable = outcome.failure.empty() && outcome.diverged.empty();
-  if (repeatable) add_trace(outcome, bounds);
-  if (saved != nullptr) outcome.kept_for = saved->about.violates;
-  if (!repeatable) return;
-  add_counterfactuals(outcome,
-                      saved == nullptr ? nullptr : find_named_scenario(saved->name + "-fixed"));
-}
-
-TimedOutcome explained_run(const Scenario& scenario, const NamedScenario* saved,
-                           const Bounds& bounds) {
-  TimedOutcome timed = timed_run(scenario, true, bounds);
-  prepare_diagnosis(timed.outcome, saved, bounds);
-  return timed;
+ExplainedRun explained_run(const Scenario& scenario, const RunJob& job) {
+  auto [outcome, wall] = timed_run(scenario, job.always_traces, job.bounds);
+  const assess::Rating rating = assess::RunRater(job.requirement).rate(outcome);
+  const bool has_violation = first_violation_of(outcome) != nullptr;
+  const bool explains = has_violation && outcome.failure.empty() && outcome.diverged.empty();
+  if (explains) add_trace(outcome, job.bounds);
+  const NamedScenario* const saved =
+      job.saved == nullptr && has_violation ? known_bug_of(scenario) : job.saved;
+  outcome.kept_for = properties_to_explain(outcome, rating, job.requirement, saved);
+  if (rating.misconduct) outcome.faulty_hold = rating.misconduct->hold;
+  if (explains) {
+    add_counterfactuals(outcome,
+                        saved == nullptr ? nullptr : find_named_scenario(saved->name + "-fixed"));
+  }
+  TestReport report = assess::report_of_run(outcome, rating.symptom, job.requirement.properties);
+  if (rating.misconduct)
+    explain_misconduct(*rating.misconduct, outcome, report.findings.front().diagnosis);
+  return {std::move(outcome), wall, std::move(report)};
 }
 
 std::shared_ptr<const Outcome> run_with_fix(const Outcome& outcome, const NamedScenario& saved) {

@@ -7,6 +7,7 @@
 #include "core/outcome.hpp"
 #include "engine/named_scenarios.hpp"
 #include "harness/analysis/counterfactual.hpp"
+#include "harness/assess/status/run_report.hpp"
 #include "harness/contained.hpp"
 
 namespace lockstep {
@@ -25,13 +26,21 @@ TimedOutcome timed_run(const Scenario& scenario, bool trace, const Bounds& bound
 void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed = nullptr,
                          const CommandWithLock& again = {});
 
-/// If the run violates a property, adds its trace and its counterfactuals, and selects the property
-/// that a saved scenario is about. `saved` is the scenario that the user named, or null.
-void prepare_diagnosis(Outcome& outcome, const NamedScenario* saved, const Bounds& bounds = {});
+struct RunJob {
+  assess::Requirement requirement{};
+  const NamedScenario* saved = nullptr;  // the built-in scenario that the user named
+  Bounds bounds{};
+  bool always_traces = true;  // Otherwise only a run with a violation gets a trace.
+};
 
-/// Runs the scenario with tracing, and calls prepare_diagnosis().
-TimedOutcome explained_run(const Scenario& scenario, const NamedScenario* saved = nullptr,
-                           const Bounds& bounds = {});
+/// A run with a violation has its counterfactuals, and Outcome::kept_for selects the property of
+/// the report's finding.
+struct ExplainedRun {
+  Outcome outcome;
+  Duration wall{};
+  TestReport report{};
+};
+ExplainedRun explained_run(const Scenario& scenario, const RunJob& job = {});
 
 /// The fixed version of a saved scenario, with the seed of `outcome`. Null if there is none, or if
 /// the run is too long to be repeated.

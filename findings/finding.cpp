@@ -17,6 +17,10 @@ bool is_open(const Finding& finding) {
   return finding.kind != FindingKind::note && !finding.accepted;
 }
 
+bool has_run(const Finding& finding) {
+  return finding.run.stats.events > 0 || !finding.run.failure.empty();
+}
+
 bool lacks_margin(const Finding& finding) {
   return finding.margin && finding.margin->lease == 0s && finding.margin->safe < finding.relied_on;
 }

@@ -53,6 +53,7 @@ struct Finding {
 
 /// Whether it counts for the status: a bug, or a risk that is not accepted.
 bool is_open(const Finding& finding);
+bool has_run(const Finding& finding);
 /// Whether its margin is smaller than its acceptance states.
 bool lacks_margin(const Finding& finding);
 

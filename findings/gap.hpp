@@ -47,6 +47,8 @@ enum class GapKind : std::uint8_t {
   missing_runs,
   unseen_write,
   failed_undo,
+  undecided_check,
+  internal_error,
   unspecified  // The test.json of an earlier release does not name its gap.
 };
 
@@ -95,6 +97,8 @@ inline constexpr auto gap_table = std::to_array<GapType>({
     {GapKind::missing_runs, "missing-runs"},
     {GapKind::unseen_write, "unseen-write"},
     {GapKind::failed_undo, "failed-undo"},
+    {GapKind::undecided_check, "undecided-check"},
+    {GapKind::internal_error, "internal-error", GapEffect::forbids_risk},
     {GapKind::unspecified, "unspecified"},
 });
 

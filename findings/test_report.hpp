@@ -1,5 +1,6 @@
 #pragma once
-// The result of a test as data: its findings, its gaps, and the status that follows from them.
+// The result of a test, a sweep, a run or a check as data: its findings, its gaps, and the status
+// that follows from them.
 
 #include <array>
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "findings/checks.hpp"
 #include "findings/endpoints.hpp"
 #include "findings/finding.hpp"
 #include "findings/gap.hpp"
@@ -41,6 +43,15 @@ struct SavedFindingResult {
 /// In test.json, in the order of SavedFindingResult::Result.
 constexpr std::array<std::string_view, 4> saved_result_names{"fails", "passes", "missed",
                                                              "not_tried"};
+
+/// Something that only one command can say, such as a sweep's failure rate or a run's digest.
+struct Fact {
+  enum class Kind : std::uint8_t { text, detail, command };  // Only -v shows a detail.
+
+  std::string label{};
+  std::string text{};  // Without one, the fact is not shown.
+  Kind kind = Kind::text;
+};
 
 struct TestReport {
   std::string subject;
@@ -79,6 +90,13 @@ struct TestReport {
   std::uint64_t experiments = 0;  // of that search
   Endpoints endpoints{};          // empty without a recording and an OpenAPI file
   TestLedger ledger{};            // Its untested entries are among the gaps.
+
+  std::string verb = "test";            // The other commands add the members below.
+  std::vector<std::string> required{};  // --require
+  std::vector<CheckRow> checks{};
+  std::vector<Fact> facts{};
+  std::string seeds{};           // "seeds 1-200"
+  std::uint64_t operations = 0;  // in the history of a check, which makes no runs
 };
 
 /// The counts that add up over the shards, with their names in test.json.

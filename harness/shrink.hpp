@@ -25,7 +25,7 @@ struct ShrinkOptions {
   std::uint64_t events_afresh = 36'000'000;
   /// Events after which it ends, with what it has.
   std::uint64_t most_events = 200'000'000;
-  std::atomic<bool>* interrupted = nullptr;
+  const std::atomic<bool>* interrupted = nullptr;
   /// Asked before each run, by who has a budget of real time: once true it ends with what it has.
   std::function<bool()> out_of_time{};
 };

@@ -38,7 +38,8 @@ RunDone done_of(Outcome outcome, const SweepOptions& options, bool states, bool 
   }
   const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::fatal);
   if (error != outcome.program_errors.end()) done.program_error = describe(*error);
-  const bool odd = !done.failure.empty() || !done.gave_up.empty() || !done.diverged.empty();
+  const bool odd = !done.failure.empty() || !done.gave_up.empty() || !done.diverged.empty() ||
+                   !done.program_error.empty();
   if (keep || done.violation || odd) {
     done.scenario = std::move(outcome.scenario);
   }
@@ -89,11 +90,12 @@ class Sum {
     result.shared_holds += done.stats.shared_holds;
     result.simulated += done.stats.simulated;
     result.uncontended_runs += done.stats.uncontended;
+    bool named = false;
     if (!done.program_error.empty() && ++result.program_errors == 1) {
       result.first_program_error_seed = done.seed;
       result.first_program_error = done.program_error;
+      named = true;
     }
-    bool named = false;
     if (!done.failure.empty() && ++result.failures == 1) {
       result.first_failure_seed = done.seed;
       result.first_failure = done.failure;

@@ -6,21 +6,26 @@
 #include <vector>
 
 #include "core/outcome.hpp"
+#include "findings/test_report.hpp"
 #include "reports/export/check_report.hpp"
 
 namespace lockstep {
 
-/// A way to tell an outcome. It is derived from record, trace and verdicts alone, and the same
-/// outcome gives the same bytes.
+/// A rendering of a run. It has one of the three functions, and the same input gives the same
+/// bytes.
 struct Report {
   std::string_view name;       // "timeline"
   std::string_view summary;    // one line, for `lockstep list`
   std::string_view file_name;  // what it is called in an output folder
   std::string (*write)(const Outcome& outcome) = nullptr;
+  std::string (*write_result)(const Outcome& outcome, const TestReport& result) = nullptr;
   bool on_request = false;  // written only where --export asks for it
-  /// The same of many checks, such as a sweep's; null: it tells of one run alone.
+  /// It needs no run, so a test or a sweep can have it too.
   std::string (*write_checks)(const reports::CheckSuite& suite) = nullptr;
 };
+
+/// Calls the function that the report has.
+std::string written(const Report& report, const Outcome& outcome, const TestReport& result);
 
 // The table of contents: one line per report, in the order in which `lockstep list` shows them.
 #define LOCKSTEP_REPORTS(X) \

@@ -33,8 +33,8 @@ lockstep_unity_group(tests/formats history/edn_test logs/lock_words_test)
 lockstep_unity_group(tests/formats history/log_test logs/log_kinds_test)
 lockstep_unity_group(tests/formats history/proto_test syntax/edn_test)
 lockstep_unity_group(tests/reports diagnosis/incident_test export/check_report_test
-  export/outcome_json_test html/campaign_page_test html/matrix_page_test html/pages_test
-  html/picture_test html/timeline_test text/sweep_text_test)
+  export/outcome_json_test html/matrix_page_test html/pages_test
+  html/picture_test html/timeline_test html/odds_page_test)
 lockstep_unity_group(tests/harness/campaign campaign_file_test shard_test)
 lockstep_unity_group(tests/harness document_test explanations_test fencing_test permits_test
   quorum_test recorder_test analysis/no_return_test

@@ -8,7 +8,8 @@
 #include <set>
 
 #include "checker/violation.hpp"
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/output/terminal_observer.hpp"
 #include "cli/scaffold/source_hints.hpp"
 #include "core/events.hpp"
@@ -322,12 +323,13 @@ Checked<ExitCode> print_dry_run(const TestJob& job, const TestRequest& request,
   const std::string& problem = dry.problem;
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
-      violation != nullptr ? reports::violation_label(violation->property) + " without any fault"
+      violation != nullptr ? violation_label(violation->property) + " without any fault"
       : problem.empty()    ? "the programs ran without faults, and no fault was tested"
                            : problem;
   if (!request.output.empty()) {
     const Checked<void> written =
-        write_output(request.output, files_of(outcome, dry.wall), context.terminal);
+        write_output(request.output, files_of({outcome, dry.wall, assess::report_of_run(outcome)}),
+                     context.terminal);
     if (!written) return complain(written.error());
   }
   if (context.json) {

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "cli/assess/new_findings.hpp"
-#include "cli/output/explained_run.hpp"
 #include "cli/output/folder.hpp"
+#include "cli/output/result.hpp"
 #include "engine/saved/saved_results.hpp"
 #include "findings/test_merge.hpp"
 #include "formats/history/detect.hpp"

@@ -1,18 +1,16 @@
 #include "cli/assess/test_files.hpp"
 
 #include "cli/input/checkout.hpp"
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "reports/assess/test_renderers.hpp"
 #include "reports/html/timeline.hpp"
 
 namespace lockstep {
 
-std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory) {
-  const TestReport& report = finished.report;
-  std::vector<OutputFile> files{{"test.json", reports::test_json(report)},
-                                {"index.html", reports::test_page(report)}};
+std::vector<OutputFile> page_files(const TestReport& report, const std::string& directory) {
+  std::vector<OutputFile> files{{"index.html", reports::test_page(report)}};
   for (const Finding& finding : report.findings) {
-    if (finding.kind == FindingKind::note) continue;
+    if (finding.kind == FindingKind::note || (report.verb != "test" && !has_run(finding))) continue;
     const Outcome& run = finding.run;
     files.push_back(
         {reports::scenario_file_of(finding), portable_scenario(run.scenario, directory)});
@@ -21,6 +19,12 @@ std::vector<OutputFile> test_files(const FinishedTest& finished, const std::stri
     std::ranges::move(log_files(run.logs, reports::log_prefix_of(finding)),
                       std::back_inserter(files));
   }
+  return files;
+}
+
+std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory) {
+  std::vector<OutputFile> files = page_files(finished.report, directory);
+  files.insert(files.begin(), {"test.json", reports::test_json(finished.report)});
   return files;
 }
 
@@ -44,14 +48,8 @@ ExitCode exit_code_of(const FinishedTest& finished) {
 
 std::string test_output(const FinishedTest& finished, const std::string& directory,
                         const VerbContext& context) {
-  const TestReport& report = finished.report;
-  reports::TextOptions text = text_options(context, context.verbose);
-  text.exit_code = static_cast<int>(exit_code_of(finished));
-  if (!directory.empty()) text.report = path_in(directory, "index.html");
-  if (!report.findings.empty() && is_open(report.findings.front())) {
-    text.reproduce = report.findings.front().reproduce;
-  }
-  return reports::test_text(report, text);
+  return result_text(finished.report, exit_code_of(finished), context,
+                     page_in(directory, "index.html"));
 }
 
 }  // namespace lockstep

@@ -10,6 +10,9 @@
 
 namespace lockstep {
 
+/// index.html, and the scenario, the timeline and the logs of each finding.
+std::vector<OutputFile> page_files(const TestReport& report, const std::string& directory);
+/// Those and test.json.
 std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory);
 
 /// Gives each finding the command for its saved run. `directory` is empty if there is no -o.

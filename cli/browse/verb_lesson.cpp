@@ -87,7 +87,7 @@ Checked<LessonRuns> taught(const Lesson& lesson) {
                     about.fix,
                     about.source,
                     about.cause,
-                    explained_run(broken->scenario, broken).outcome,
+                    explained_run(broken->scenario, {.saved = broken}).outcome,
                     std::make_shared<const Outcome>(timed_run(fixed->scenario, true).outcome)};
 }
 

@@ -94,6 +94,26 @@ std::string source_line(const SourceFile& source, const Place& at) {
   return line;
 }
 
+bool has_second_resolution(const CheckCase& checked) {
+  const History& history = checked.file().history;
+  const auto is_timed = [](const Op& op) { return op.time != WorldTime{}; };
+  return !checked.discarded.has_fractions && std::ranges::any_of(history, is_timed) &&
+         std::ranges::none_of(history, [](const Op& op) { return has_fraction(op.time); });
+}
+
+/// Whether another host acquired the lock at the same timestamp at which it was released. A
+/// handover counts only if there are several writers, because one writer's lines are in order.
+bool has_same_instant_handover(const LoggedIncident& incident) {
+  const Holdings& all = incident.holdings;
+  if (!all.overlaps.empty()) {
+    return std::ranges::all_of(all.overlaps, [](const Overlap& one) {
+      return one.ended && one.length() == Duration::zero();
+    });
+  }
+  return incident.checked.recorded.writers > 1 && all.closest &&
+         all.closest->gap == Duration::zero();
+}
+
 class IncidentPrinter {
  public:
   IncidentPrinter(const LoggedIncident& incident, std::ostream& out)
@@ -253,6 +273,15 @@ std::vector<std::string> LoggedIncident::ambiguities() const {
     if (std::find(why.begin(), why.end(), open->why) == why.end()) why.push_back(open->why);
   }
   return why;
+}
+
+void LoggedIncident::settle_skew() {
+  if (const auto& clocks = checked.recorded.clocks; clocks && (skew || clocks->differ)) {
+    skew = std::min(skew.value_or(clocks->most), clocks->most);
+  }
+  if (!skew && has_same_instant_handover(*this) && has_second_resolution(checked)) {
+    skew = Duration::zero();
+  }
 }
 
 bool LoggedIncident::decided() const {

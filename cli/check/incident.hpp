@@ -15,6 +15,8 @@ struct LoggedIncident {
   Holdings holdings;
   std::optional<Duration> skew{};
 
+  /// Adjusts `skew` to what the files say about the hosts' clocks and their resolution.
+  void settle_skew();
   /// False if the result depends on a time difference within the clock skew, or on something that
   /// the files leave ambiguous.
   bool decided() const;

@@ -13,14 +13,15 @@
 #include "cli/check/log_options.hpp"
 #include "cli/check/order_graph.hpp"
 #include "cli/check/page.hpp"
-#include "cli/check/status.hpp"
 #include "cli/check/streaming.hpp"
 #include "cli/output/exports.hpp"
+#include "cli/output/result.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history/edn.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "formats/wording/plain.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -147,10 +148,44 @@ bool nothing_succeeded(const LoggedIncident& incident) {
                               [](const Operation& one) { return one.outcome() == OpType::ok; });
 }
 
-/// A history in which nothing succeeded cannot pass.
-Status status_of_check(LoggedIncident& incident, Status found) {
-  const Status status = decide_status(incident, found);
-  return status == Status::holds && nothing_succeeded(incident) ? Status::unknown : status;
+/// Why the model's result does not count, or is missing.
+std::optional<Gap> gap_of_check(const LoggedIncident& incident, Status found) {
+  if (!incident.decided()) {
+    const bool is_ambiguous =
+        !incident.ambiguities().empty() ||
+        (incident.holdings.overlaps.empty() && !incident.checked.file().ambiguities.empty());
+    return Gap{GapKind::undecided_check,
+               is_ambiguous ? "the files do not show whether two clients held a lock"
+                            : "the timestamps are too imprecise to rule out two holders"};
+  }
+  if (found == Status::unknown)
+    return Gap{GapKind::undecided_check, "the search for a valid order was inconclusive"};
+  if (found == Status::holds && nothing_succeeded(incident))
+    return Gap{GapKind::no_hold, std::string(none_succeeded)};
+  return std::nullopt;
+}
+
+/// A history shows no fault that could excuse a violation, so each one is a bug. If there is a gap,
+/// this sets the judgement's status to unknown.
+TestReport report_of_check(LoggedIncident& incident, Judgement& judgement) {
+  incident.settle_skew();
+  TestReport report{.subject = incident.checked.names(),
+                    .can_accept_risks = false,
+                    .verb = "check",
+                    .operations = totals_of(incident, judgement).operations};
+  if (const std::optional<Gap> gap = gap_of_check(incident, judgement.status)) {
+    report.gaps.push_back(*gap);
+    judgement.status = Status::unknown;
+  } else if (judgement.status == Status::violated) {
+    const bool overlaps = !incident.holdings.overlaps.empty() && is_incident(incident.checked);
+    report.findings.push_back({.id = overlaps ? "two-holders" : "not-linearizable",
+                               .kind = FindingKind::bug,
+                               .diagnosis = {.severity = Severity::warning,
+                                             .result = overlaps ? "two clients held a lock at once"
+                                                                : "the history is not linearizable",
+                                             .property = "linearizable"}});
+  }
+  return report;
 }
 
 /// A command that adds the missing patterns, if the lack of them leaves the result undecided.
@@ -159,15 +194,16 @@ std::string advice_of(const CheckCase& checked, const Judgement& judgement, Verb
   return context.command("check") + arguments_with(checked.request, checked.file().advice);
 }
 
-void print_result(const LoggedIncident& incident, const Judgement& judgement, VerbContext context) {
+void print_evidence(const LoggedIncident& incident, const Judgement& judgement,
+                    VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   // An ambiguity explains why there is no answer, even if the history has no hold.
   const bool answered = incident.holdings.holds > 0 || !checked.file().ambiguities.empty();
   if (answered) print_incident(incident, context.terminal.out);
   std::ostream& out = context.terminal.out;
-  out << context.terminal.paint(status_text(judgement.status), judgement.status)
-      << fmt::format("  as {}: {}\n", checked.model.name, printable(checked.names()));
+  out << fmt::format("{}  as {}: {}\n", status_text(judgement.status), checked.model.name,
+                     printable(checked.names()));
   const Totals all = totals_of(incident, judgement);
   out << fmt::format(
       "  {} in {}: {} by {} on {}\n", counted(all.events, "event"), checked.formats(),
@@ -179,8 +215,6 @@ void print_result(const LoggedIncident& incident, const Judgement& judgement, Ve
   }
   if (const std::string advice = advice_of(checked, judgement, context); !advice.empty()) {
     out << fmt::format("If these patterns describe the lines correctly, run:\n  {}\n", advice);
-  } else if (nothing_succeeded(incident)) {
-    out << fmt::format("  {}\n", none_succeeded);
   }
   if (const std::string hint = initial_state_hint(checked, judgement); !hint.empty()) {
     out << fmt::format("  {}\n", printable(hint));
@@ -194,6 +228,16 @@ void print_result(const LoggedIncident& incident, const Judgement& judgement, Ve
     if (answered && !checked.file().ambiguities.empty()) continue;  // already explained
     print_finding(checked, operations, finding, context);
   }
+}
+
+std::string evidence_of_check(const LoggedIncident& incident, const Judgement& judgement,
+                              const VerbContext& context) {
+  std::ostringstream lines;
+  Terminal plain{.out = lines, .err = lines};
+  VerbContext into_lines{.terminal = plain};
+  into_lines.verbose = context.verbose;
+  print_evidence(incident, judgement, into_lines);
+  return lines.str();
 }
 
 void write_operation(JsonWriter& json, const CheckCase& checked, const Operation& operation) {
@@ -221,14 +265,15 @@ void write_step(JsonWriter& json, const CheckCase& checked, const Operations& op
   json.end();
 }
 
-void print_result_json(const LoggedIncident& incident, const Judgement& judgement,
-                       VerbContext context) {
+std::string check_json(const LoggedIncident& incident, const Judgement& judgement,
+                       const TestReport& report, const VerbContext& context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "check");
   json.field("file", checked.names()).field("format", checked.formats());
-  json.field("model", checked.model.name).field("status", name_of(judgement.status));
+  json.field("model", checked.model.name);
+  reports::write_result(json, report);
   const Totals all = totals_of(incident, judgement);
   json.field("events", all.events).field("operations", all.operations);
   json.key("keys").array();
@@ -264,16 +309,17 @@ void print_result_json(const LoggedIncident& incident, const Judgement& judgemen
   }
   write_overlaps(json, incident);
   json.end();
-  context.terminal.out << json.text() << "\n";
+  return json.text() + "\n";
 }
 
-ExitCode code_of(Status status) {
-  switch (status) {
-    case Status::holds: return ExitCode::met;
-    case Status::violated: return ExitCode::violation;
-    case Status::unknown: return ExitCode::undecided;
-  }
-  return ExitCode::internal;
+ExitCode print_check(const LoggedIncident& incident, const Judgement& judgement,
+                     const TestReport& report, const VerbContext& context) {
+  const ExitCode code = exit_code_of(report);
+  context.terminal.out << (context.json
+                               ? check_json(incident, judgement, report, context)
+                               : result_text(report, code, context, "",
+                                             evidence_of_check(incident, judgement, context)));
+  return code;
 }
 
 /// A history has two exports: the cycle of operations that cannot be ordered, and the history
@@ -299,13 +345,11 @@ Checked<void> write_check_output(const LoggedIncident& incident, const Judgement
                        "-o " + incident.checked.request.output,
                        "remove -o to print the result only");
   }
-  std::ostringstream summary;
-  Terminal plain_terminal{.out = summary, .err = summary};
-  print_result(incident, judgement, {.terminal = plain_terminal});
   std::string command = context.command("check");
   for (const std::string& file : incident.checked.request.files) command += " " + shell_path(file);
   const std::string& folder = incident.checked.request.output;
-  std::vector<OutputFile> files = check_page_files(incident, judgement, summary.str(), command);
+  std::vector<OutputFile> files = check_page_files(
+      incident, judgement, evidence_of_check(incident, judgement, context), command);
   files.insert(files.end(), exported.begin(), exported.end());
   Checked<void> written = write_output(folder, files, context.terminal);
   if (written && !context.terminal.quiet)
@@ -334,13 +378,12 @@ Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
   if (skew || checked.recorded.clocks || !checked.request.output.empty() || is_incident(checked)) {
     incident.holdings = holdings_of(*operations, checked.same_clock());
   }
-  judged->status = status_of_check(incident, judged->status);
+  const TestReport report = report_of_check(incident, *judged);
   if (!checked.request.output.empty()) {
     const Checked<void> saved = write_check_output(incident, *judged, *exported, context);
     if (!saved) return complain(saved.error());
   }
-  (context.json ? print_result_json : print_result)(incident, *judged, context);
-  return code_of(judged->status);
+  return print_check(incident, *judged, report, context);
 }
 
 /// Prints the result for a history that was checked while it was read.
@@ -350,9 +393,9 @@ ExitCode print_streamed_result(const CheckCase& checked, VerbContext context) {
   LoggedIncident incident{checked, operations, {}};
   if (is_incident(checked)) incident.holdings = holdings;
   const Status found = holdings.overlaps.empty() ? Status::holds : Status::violated;
-  const Judgement judgement{.status = status_of_check(incident, found), .findings = {}};
-  print_result(incident, judgement, context);
-  return code_of(judgement.status);
+  Judgement judgement{.status = found, .findings = {}};
+  const TestReport report = report_of_check(incident, judgement);
+  return print_check(incident, judgement, report, context);
 }
 
 }  // namespace

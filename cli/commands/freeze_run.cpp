@@ -10,7 +10,7 @@
 #include <iostream>
 #include <sstream>
 
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "cli/output/staging.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/requested_lease.hpp"

@@ -2,21 +2,16 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <filesystem>
 
-#include "cli/input/checkout.hpp"
-#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
+#include "cli/output/result.hpp"
 #include "cli/output/run_files.hpp"
 #include "engine/named_scenarios.hpp"
 #include "engine/saved/finding_files.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
-#include "formats/history/detect.hpp"
-#include "formats/scenario/saved_outcome.hpp"
 #include "formats/wording/plain.hpp"
-#include "harness/assess/status/run_status.hpp"
-#include "reports/export/outcome_json.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {
@@ -50,68 +45,22 @@ std::string steps_before(const Outcome& outcome) {
   return text;
 }
 
-/// A run that was saved as cut short is shown as far as it went. A scenario alone has no bounds.
-Bounds bounds_of_folder(const std::filesystem::path& run) {
-  const FileResult<std::string> content = read_file((run / "outcome.json").string());
-  if (!content) return {};
-  const FileResult<SavedOutcome> saved = read_saved_outcome(*content);
-  return {.events = saved ? saved->event_limit : 0};
-}
-
-/// A finding keeps the status that its test gave it.
-void add_status(const SavedRun& saved, const Outcome& outcome, reports::RunNotes& notes) {
-  const reports::Answer answer = reports::answer_of(outcome, {});
-  if (answer != reports::Answer::fail && answer != reports::Answer::warn) return;
-  if (!is_finding(saved.scenario_path)) {
-    notes.status = assess::status_of_model_run(outcome);
-  } else if (const FileResult<FindingNotes> finding = read_finding_notes(saved.scenario_path)) {
-    notes.status = finding->is_bug ? TestStatus::bug : TestStatus::risk;
-    notes.has_saved_status = true;
-  }
-}
-
 std::string path_of_finding(const SavedRun& saved) {
   return saved.scenario_path.ends_with("/scenario.toml") ? saved.folder : saved.scenario_path;
 }
 
-bool is_race(const SavedRun& saved) {
-  return is_finding(saved.scenario_path) &&
-         read_finding_notes(saved.scenario_path).value_or(FindingNotes()).id ==
-             not_serializable_risk;
-}
-
-/// One run cannot show a race, because only the runs of its serial orders say what is wrong.
-Checked<ExitCode> print_race(const SavedRun& saved, VerbContext context) {
-  TestRequest test;
-  test.targets = {path_of_finding(saved)};
-  test.verbose = context.verbose = true;
-  return test_lock(test, context);
-}
-
-ExitCode print_steps(const ReplayRequest& request, const SavedRun& saved, const Outcome& outcome,
-                     const VerbContext& context) {
-  reports::TextOptions text = text_options(context, true);
-  const bool is_of_finding = is_finding(saved.scenario_path);
-  if (is_of_finding) text.reproduce = context.command("test", path_of_finding(saved));
-  if (!request.output.empty()) text.report = path_in(request.output, "timeline.html");
-  reports::RunNotes notes{.appendix = steps_before(outcome), .lists_checks = context.verbose};
-  if (const NamedScenario* bug = known_bug_of(saved.scenario)) notes.background = bug->about.story;
-  add_status(saved, outcome, notes);
-  ExitCode code = code_of(outcome, false);
-  if (notes.status && !is_of_finding) {
-    code = notes.status == TestStatus::pass ? ExitCode::met : ExitCode::violation;
-  } else if (notes.status == TestStatus::pass && code != ExitCode::met) {
-    notes.status.reset();  // The failed guarantee explains the exit code.
-  }
-  context.terminal.out << reports::tell(outcome, text, notes);
-  return code;
-}
-
-SavedRun as_saved_run(const NamedScenario& named) {
-  SavedRun saved;
-  saved.scenario = named.scenario;
-  saved.scenario_path = named.name;
-  return saved;
+/// Its test has seen many runs, so it knew more about the lock than this one shows.
+void keep_saved_rating(const SavedRun& saved, TestReport& report) {
+  const FileResult<FindingNotes> notes = read_finding_notes(saved.scenario_path);
+  if (!notes || report.findings.empty() || !is_open(report.findings.front())) return;
+  Finding& finding = report.findings.front();
+  const FindingKind kind = notes->is_bug ? FindingKind::bug : FindingKind::risk;
+  if (finding.kind == kind) return;
+  finding.kind = kind;
+  finding.id = notes->id;
+  report.facts.push_back({"Note", fmt::format("It was a {} when it was saved, and the run still "
+                                              "fails. To rate it again, test it.",
+                                              name_of(kind))});
 }
 
 }  // namespace
@@ -121,46 +70,63 @@ bool is_built_in_scenario(const std::string& run) {
   return !std::filesystem::exists(run, absent) && find_named_scenario(run) != nullptr;
 }
 
-Checked<ExitCode> show_steps(const ReplayRequest& request, const SavedRun& saved, StepsUse use,
-                             const VerbContext& context) {
-  const bool keep = !request.output.empty();
-  const bool prints_race = use != StepsUse::files_only && !context.json && is_race(saved);
-  if (prints_race && !keep && request.exports.empty()) return print_race(saved, context);
-  if (keep) {
+SavedRun as_saved_run(const NamedScenario& named) {
+  SavedRun saved;
+  saved.scenario = named.scenario;
+  saved.scenario_path = named.name;
+  return saved;
+}
+
+bool is_race(const SavedRun& saved) {
+  return is_finding(saved.scenario_path) &&
+         read_finding_notes(saved.scenario_path).value_or(FindingNotes()).id ==
+             not_serializable_risk;
+}
+
+Checked<ExitCode> print_race(const SavedRun& saved, VerbContext context) {
+  TestRequest test;
+  test.targets = {path_of_finding(saved)};
+  test.verbose = context.verbose = true;
+  return test_lock(test, context);
+}
+
+Checked<ExplainedRun> replayed(const ReplayRequest& request, const SavedRun& saved,
+                               const Bounds& bounds, const VerbContext& context) {
+  if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }
   const auto exports = exports_of(request.exports, Told::run, request.output);
   if (!exports) return complain(exports.error());
-  const NamedScenario* const named =
-      is_built_in_scenario(request.run) ? find_named_scenario(request.run) : nullptr;
-  const TimedOutcome timed = explained_run(saved.scenario, named, bounds_of_folder(request.run));
-  Terminal& terminal = context.terminal;
-  const auto exported = write_exports(*exports, timed.outcome);
-  if (!exported) return complain(exported.error());
-  if (keep) {
-    auto files = files_of(timed.outcome, timed.wall);
-    files.insert(files.end(), exported->begin(), exported->end());
-    const auto kept = write_output(request.output, files, terminal);
-    if (!kept) return complain(kept.error());
-    if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << printable(request.output) << "\n";
-    }
+  // A built-in scenario is rated as its test does, so that a fix which protects the data passes.
+  const bool is_built_in =
+      std::ranges::count(named_scenarios(), saved.scenario, &NamedScenario::scenario) > 0;
+  ExplainedRun run = explained_run(
+      saved.scenario,
+      {.requirement = {.has_guarantees = !is_built_in},
+       .saved = is_built_in_scenario(request.run) ? find_named_scenario(request.run) : nullptr,
+       .bounds = bounds});
+  TestReport& report = run.report;
+  report.verb = "replay";
+  if (is_finding(saved.scenario_path)) {
+    keep_saved_rating(saved, report);
+    for (Finding& finding : report.findings)
+      finding.reproduce = context.command("test", path_of_finding(saved));
   }
-  if (use == StepsUse::files_only) return code_of(timed.outcome, false);
-  if (prints_race) return print_race(saved, context);
-  if (!context.json) return print_steps(request, saved, timed.outcome, context);
-  context.set_status(name_of(reports::answer_of(timed.outcome, {})));
-  terminal.out << reports::outcome_json(timed.outcome, timed.wall);
-  return code_of(timed.outcome, false);
+  if (const NamedScenario* const bug = known_bug_of(saved.scenario))
+    report.facts.insert(report.facts.begin(), story_fact("Background", bug->about.story));
+  const Checked<void> written = write_run(run, {}, *exports, request.output, context);
+  if (!written) return complain(written.error());
+  return run;
 }
 
-Checked<ExitCode> show_steps(const ReplayRequest& request, const VerbContext& context) {
-  const Checked<SavedRun> saved = is_built_in_scenario(request.run)
-                                      ? as_saved_run(*find_named_scenario(request.run))
-                                      : load_run(request.run);
-  if (!saved) return complain(saved.error());
-  if (!is_race(*saved)) note_checkout(saved->scenario, request.run, context.terminal);
-  return show_steps(request, *saved, StepsUse::printed, context);
+std::string steps_text(const ReplayRequest& request, const ExplainedRun& run, ExitCode code,
+                       const VerbContext& context) {
+  TestReport report = run.report;
+  if (!context.verbose && !report.findings.empty()) report.checks.clear();
+  VerbContext in_full = context;
+  in_full.verbose = context.verbose || !context.terminal.quiet;
+  return result_text(report, code, in_full, page_in(request.output, "timeline.html"),
+                     steps_before(run.outcome));
 }
 
 }  // namespace lockstep

@@ -3,15 +3,15 @@
 
 #include <algorithm>
 
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
 #include "engine/named_scenarios.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/run.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/text/diagnosis_text.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {
@@ -21,7 +21,7 @@ constexpr std::string_view demo_scenario = "write-after-pause";
 
 struct Act {
   std::string name;
-  TimedOutcome timed;
+  ExplainedRun run;
   std::string folder;
 };
 
@@ -34,26 +34,22 @@ bool harmed(const Outcome& outcome) {
 }
 
 Act act(const std::string& name, const Scenario& scenario, const std::string& output) {
-  return Act{name, explained_run(scenario), path_in(output, name)};
-}
-
-/// No lease survives the demo's pause, so its damage is a risk and not a bug.
-TestStatus status_of_act(const Act& one) {
-  return harmed(one.timed.outcome) ? TestStatus::risk : TestStatus::pass;
+  return Act{name, explained_run(scenario, {.requirement = {.has_guarantees = false}}),
+             path_in(output, name)};
 }
 
 /// The first run in brief, and what the fix changes in the second.
 std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::TextOptions& text) {
-  const Outcome& before = unfenced.timed.outcome;
-  const Outcome& after = fenced.timed.outcome;
+  const Outcome& before = unfenced.run.outcome;
+  const Outcome& after = fenced.run.outcome;
   reports::TextOptions one_line = text;
   one_line.detail = reports::Detail::headline;
-  std::string first_line = reports::tell(before, one_line, {.status = status_of_act(unfenced)});
+  std::string first_line = reports::test_text(unfenced.run.report, one_line);
   std::optional<Diagnosis> diagnosis = diagnose(before);
   if (!diagnosis) return first_line;
   diagnosis->fix.command.clear();  // the second run shows the fix
   const std::string second_run = reports::labelled(
-      reports::answer_label(status_of_act(fenced), text.colour),
+      reports::answer_label(status_of(fenced.run.report), text.colour),
       fmt::format("{} with --resource {} {}.", after.scenario.lock,
                   alias_of(after.scenario.resource),
                   harmed(after) ? "also loses updates" : "rejects the stale write"),
@@ -67,9 +63,7 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
 
 void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
                 const reports::TextOptions& text, Terminal& terminal) {
-  const auto whole = [&](const Act& one) {
-    return reports::tell(one.timed.outcome, text, {.status = status_of_act(one)});
-  };
+  const auto whole = [&](const Act& one) { return reports::test_text(one.run.report, text); };
   if (text.detail == reports::Detail::headline) {
     terminal.out << whole(unfenced);
     return;
@@ -81,7 +75,7 @@ void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
                  << whole(fenced);
   }
   const auto result = [&](const Act& one) {
-    return reports::answer_label(status_of_act(one), text.colour);
+    return reports::answer_label(status_of(one.run.report), text.colour);
   };
   terminal.out << fmt::format(
       "\nReports  {}/timeline.html\n         {}/timeline.html\n\n"
@@ -95,13 +89,13 @@ void tell_json(const std::vector<Act>& acts, Terminal& terminal) {
   json.object().field("schema_version", 1).field("verb", "demo").key("runs").array();
   for (const Act& one : acts) {
     std::vector<std::string> violated;
-    for (const Verdict& verdict : one.timed.outcome.verdicts) {
+    for (const Verdict& verdict : one.run.outcome.verdicts) {
       if (verdict.status == Status::violated) violated.push_back(verdict.property);
     }
     json.object().field("name", one.name);
-    json.field("resource", name_of(one.timed.outcome.scenario.resource));
-    json.field("digest", fmt::format("{:016x}", one.timed.outcome.digest));
-    json.field("violated", violated).field("harmed", harmed(one.timed.outcome));
+    json.field("resource", name_of(one.run.outcome.scenario.resource));
+    json.field("digest", fmt::format("{:016x}", one.run.outcome.digest));
+    json.field("violated", violated).field("harmed", harmed(one.run.outcome));
     json.field("timeline", one.folder + "/timeline.html").end();
   }
   json.end().end();
@@ -116,16 +110,16 @@ Checked<ExitCode> demo(const DemoRequest& request, VerbContext context) {
       act("fenced", find_named_scenario(fmt::format("{}-fixed", demo_scenario))->scenario,
           request.output)};
   const reports::Background beside{
-      .fixed_outcome = std::make_shared<const Outcome>(acts[1].timed.outcome),
+      .fixed_outcome = std::make_shared<const Outcome>(acts[1].run.outcome),
       .remedy = "With a fencing token"};
   for (const Act& one : acts) {
     const bool first = &one == acts.data();
-    const auto kept = write_output(one.folder, files_of(one.timed.outcome, one.timed.wall,
-                                                        first ? beside : reports::Background()));
+    const auto kept =
+        write_output(one.folder, files_of(one.run, first ? beside : reports::Background()));
     if (!kept) return complain(kept.error());
   }
-  const bool as_told = harmed(acts[0].timed.outcome) && !harmed(acts[1].timed.outcome);
-  const bool bug = !acts[0].timed.outcome.failure.empty() || !acts[1].timed.outcome.failure.empty();
+  const bool as_told = harmed(acts[0].run.outcome) && !harmed(acts[1].run.outcome);
+  const bool bug = !acts[0].run.outcome.failure.empty() || !acts[1].run.outcome.failure.empty();
   ExitCode code = as_told ? ExitCode::met : ExitCode::violation;
   if (bug) code = ExitCode::internal;
   if (context.json) {

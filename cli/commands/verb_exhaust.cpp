@@ -242,8 +242,7 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
                    const ExhaustResult& result, Duration wall, Terminal& terminal) {
   std::vector<OutputFile> files;
   if (result.violation) {
-    const TimedOutcome timed = explained_run(*result.violation, nullptr, options.bounds);
-    files = files_of(timed.outcome, timed.wall);
+    files = files_of(explained_run(*result.violation, {.bounds = options.bounds}));
   }
   files.push_back({"exhaust.json", json_of(options, result, wall)});
   Checked<void> kept = write_output(request.output, files, terminal);

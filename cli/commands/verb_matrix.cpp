@@ -176,7 +176,7 @@ std::vector<OutputFile> files_of(const std::vector<MatrixCell>& cells, const std
 }
 
 std::vector<MatrixCell> measure_with_progress(const MatrixOptions& options, Terminal& terminal) {
-  Progress progress(terminal, {});
+  Progress progress(terminal);
   const std::size_t locks =
       options.locks.empty() ? expected_verdicts().size() : options.locks.size();
   std::size_t done = 0;

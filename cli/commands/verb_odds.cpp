@@ -6,6 +6,7 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
+#include "findings/run_facts.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
@@ -13,7 +14,6 @@
 #include "harness/plug_in.hpp"
 #include "reports/html/odds_page.hpp"
 #include "reports/report.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {
@@ -71,7 +71,7 @@ std::string json_of(const NoReturn& result) {
 std::vector<OutputFile> files_of(const Scenario& scenario, const NoReturn& result,
                                  std::uint64_t futures) {
   reports::OddsPage page;
-  page.lock = reports::subject_of(scenario);
+  page.lock = subject_of(scenario);
   page.seed = scenario.seed;
   page.property = result.property;
   page.futures = futures;

@@ -9,7 +9,7 @@
 #include "cli/commands/run_steps.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/input/scenario_file.hpp"
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "cli/verbs.hpp"
 #include "engine/saved/finding_files.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
@@ -18,6 +18,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
+#include "reports/assess/test_renderers.hpp"
+#include "reports/export/outcome_json.hpp"
 
 namespace lockstep {
 namespace {
@@ -124,10 +126,12 @@ void write_checkpoint(JsonWriter& json, std::string_view name,
   json.field("digest", fmt::format("{:016x}", checkpoint->digest)).end();
 }
 
-void tell_json(const SavedOutcome& saved, const Outcome& now,
+void tell_json(const SavedOutcome& saved, const ExplainedRun& run,
                const std::optional<Divergence>& diverged, VerbContext context) {
+  const Outcome& now = run.outcome;
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "replay");
+  reports::write_result(json, run.report);
   json.field("same", !diverged.has_value());
   json.field("saved_digest", fmt::format("{:016x}", saved.digest));
   json.field("digest", fmt::format("{:016x}", now.digest));
@@ -141,6 +145,42 @@ void tell_json(const SavedOutcome& saved, const Outcome& now,
   context.terminal.out << json.text() << "\n";
 }
 
+Checked<ExitCode> replay_and_compare(const ReplayRequest& request, const SavedRun& saved,
+                                     const VerbContext& context) {
+  const Checked<SavedOutcome> before = load_outcome(saved);
+  if (!before) return complain(before.error());
+  // A run that was saved as cut short is repeated as far as it went.
+  Checked<ExplainedRun> run = replayed(request, saved, {.events = before->event_limit}, context);
+  if (!run) return complain(run.error());
+  const std::optional<Divergence> diverged = divergence(*before, run->outcome);
+  if (diverged)
+    run->report.gaps.push_back({GapKind::not_repeatable, "the replay differs from the saved run"});
+  const ExitCode code = exit_code_of(run->report);
+  if (context.json) {
+    tell_json(*before, *run, diverged, context);
+  } else {
+    tell_text(*before, run->outcome, diverged, context);
+    context.terminal.out << steps_text(request, *run, code, context);
+  }
+  return code;
+}
+
+/// There is no saved result to compare with.
+Checked<ExitCode> replay_scenario(const ReplayRequest& request, const SavedRun& saved,
+                                  const VerbContext& context) {
+  const bool prints_race = !context.json && is_race(saved);
+  if (prints_race && request.output.empty() && request.exports.empty())
+    return print_race(saved, context);
+  const Checked<ExplainedRun> run = replayed(request, saved, {}, context);
+  if (!run) return complain(run.error());
+  if (prints_race) return print_race(saved, context);
+  const ExitCode code = exit_code_of(run->report);
+  context.terminal.out << (context.json
+                               ? reports::outcome_json(run->outcome, run->report, run->wall)
+                               : steps_text(request, *run, code, context));
+  return code;
+}
+
 }  // namespace
 
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
@@ -151,26 +191,14 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   }
   if (freezes && !request.exports.empty())
     return wrong_usage("--export needs the whole run", {}, "remove --until");
-  if (!freezes && is_built_in_scenario(request.run)) return show_steps(request, context);
+  if (!freezes && is_built_in_scenario(request.run))
+    return replay_scenario(request, as_saved_run(*find_named_scenario(request.run)), context);
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
-  if (!freezes && !has_saved_result(*saved)) return show_steps(request, context);
-  note_checkout(saved->scenario, request.run, context.terminal);
+  if (freezes || !is_race(*saved)) note_checkout(saved->scenario, request.run, context.terminal);
   if (freezes) return freeze_run(request, saved->scenario, context);
-  const Checked<SavedOutcome> before = load_outcome(*saved);
-  if (!before) return complain(before.error());
-  const Bounds bounds{.events = before->event_limit};
-  const TimedOutcome now = timed_run(saved->scenario, false, bounds);
-  const std::optional<Divergence> diverged = divergence(*before, now.outcome);
-  (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
-  context.terminal.out << std::flush;
-  const bool shows_steps = !context.json && !context.terminal.quiet;
-  if (shows_steps || !request.output.empty() || !request.exports.empty()) {
-    const StepsUse use = shows_steps ? StepsUse::printed : StepsUse::files_only;
-    if (Checked<ExitCode> shown = show_steps(request, *saved, use, context); !shown) return shown;
-  }
-  if (!now.outcome.failure.empty()) return ExitCode::internal;
-  return diverged ? ExitCode::diverged : ExitCode::met;
+  return (has_saved_result(*saved) ? replay_and_compare : replay_scenario)(request, *saved,
+                                                                           context);
 }
 
 }  // namespace lockstep

@@ -3,11 +3,9 @@
 
 #include <algorithm>
 
-#include "checker/violation.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
@@ -18,25 +16,22 @@
 #include "nemesis/fault_kind.hpp"
 #include "programs/workers/slow_runs.hpp"
 #include "reports/export/outcome_json.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep {
 
 namespace {
 
 /// A fixed scenario may still fail, because its fix prevents only the damage.
-std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
+std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome) {
   const auto passes = [&](const std::string& property) {
     const auto verdict = std::ranges::find(outcome.verdicts, property, &Verdict::property);
     return verdict != outcome.verdicts.end() && verdict->status == Status::holds;
   };
   const std::vector<std::string>& prevented = saved.about.prevents;
-  if (!saved.fixed || code != ExitCode::violation || !std::ranges::all_of(prevented, passes)) {
-    return "";
-  }
+  if (!std::ranges::all_of(prevented, passes)) return "";
   const bool is_damaged = !worst_harm(violated_by(outcome)).empty();
-  if (!is_damaged) return fmt::format("the fix works: {} passed", listed(prevented));
-  return fmt::format("the fix only makes {} pass; the damage has another cause",
+  if (!is_damaged) return fmt::format("The fix works: {} passed.", listed(prevented));
+  return fmt::format("The fix only makes {} pass. The damage has another cause.",
                      listed(prevented));
 }
 
@@ -53,29 +48,31 @@ std::string next_command(const RunRequest& request) {
   return "lockstep test" + words_of(scenario, false);
 }
 
-void print_run(const RunRequest& request, const std::vector<std::string>& required,
-               const Outcome& outcome, ExitCode code, const VerbContext& context) {
-  reports::TextOptions text = text_options(context, request.verbose);
-  text.exit_code = static_cast<int>(code);
-  text.violation_expected = request.expect == "violation";
-  if (!request.output.empty()) {
-    text.report = path_in(request.output, "timeline.html");
-    if (first_violation_of(outcome) != nullptr) {
-      text.reproduce = context.command("replay", request.output);
-    }
-  }
-  reports::RunNotes notes{.required = required, .next = next_command(request)};
-  const NamedScenario* saved = find_named_scenario(request.scenario.lock);
-  if (saved != nullptr && saved->scenario == outcome.scenario) {
-    if (saved->fixed) {
-      notes.fixed_bug = saved->about.cause;
-      notes.applied_fix = saved->about.fix;
+/// What only the command line knows: where the scenario comes from, and how to go on.
+void add_advice(const RunRequest& request, const NamedScenario* saved, const VerbContext& context,
+                ExplainedRun& run) {
+  TestReport& report = run.report;
+  const TestStatus status = status_of(report);
+  if (saved != nullptr && saved->scenario == run.outcome.scenario) {
+    const ScenarioAbout& about = saved->about;
+    if (!saved->fixed) {
+      report.facts.push_back(story_fact("Background", about.story));
     } else {
-      notes.background = saved->about.story;
+      const Fact::Kind kind = status == TestStatus::pass ? Fact::Kind::text : Fact::Kind::detail;
+      report.facts.push_back(story_fact("Fixed bug", about.cause, kind));
+      report.facts.push_back(story_fact("Its fix", about.fix, kind));
+      if (exit_code_of(status) == ExitCode::violation)
+        report.facts.push_back({"Note", note_on_fix(*saved, run.outcome)});
     }
-    if (!text.violation_expected) notes.note = note_on_fix(*saved, outcome, code);
   }
-  context.terminal.out << reports::tell(outcome, text, notes);
+  if (status == TestStatus::pass)
+    report.facts.push_back({"Next", next_command(request), Fact::Kind::command});
+  add_require_hint(report);
+  for (Finding& finding : report.findings) {
+    finding.reproduce = request.output.empty()
+                            ? command_of(request.scenario, true) + require_flag(report.required)
+                            : context.command("replay", request.output);
+  }
 }
 
 }  // namespace
@@ -99,37 +96,23 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const workers::SlowRunListener slow_runs([&terminal](const std::string& note) {
     if (!terminal.quiet) terminal.err << "note: " << printable(note) << "\n";
   });
-  TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
-  prepare_diagnosis(timed.outcome, saved, bounds_of(request.scenario));
-  focus_on_required(timed.outcome, *required);
+  ExplainedRun run =
+      explained_run(scenario, {{*required}, saved, bounds_of(request.scenario), traces});
+  add_advice(request, saved, context, run);
   const bool needs_background = saved != nullptr && (keep || !exports->empty());
-  const reports::Background background =
-      needs_background ? background_of(timed.outcome, *saved) : reports::Background();
-  const auto exported = write_exports(*exports, [&](const Report& report) {
-    return report.write_checks == nullptr ? written(report, timed.outcome, background)
-                                          : written_checks(report, timed.outcome, *required);
-  });
-  if (!exported) return complain(exported.error());
-  if (keep) {
-    auto files = files_of(timed.outcome, timed.wall, background);
-    files.insert(files.end(), exported->begin(), exported->end());
-    const auto kept = write_output(request.output, files, context.terminal);
-    if (!kept) return complain(kept.error());
-    if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << printable(request.output) << "\n";
-    }
-  }
-  const bool expected = request.expect == "violation";
-  const ExitCode code = required->empty() || !timed.outcome.diverged.empty()
-                            ? code_of(timed.outcome, expected)
-                            : exit_code_of(reports::answer_of(timed.outcome, *required), expected);
+  const Checked<void> written =
+      write_run(run, needs_background ? background_of(run.outcome, *saved) : reports::Background(),
+                *exports, request.output, context);
+  if (!written) return complain(written.error());
+  const ExitCode code = exit_code_of(run.report, request.expect == "violation");
   if (context.json) {
-    context.set_status(name_of(reports::answer_of(timed.outcome, *required)));
-    terminal.out << reports::outcome_json(timed.outcome, timed.wall);
-  } else {
-    print_run(request, *required, timed.outcome, code, context);
+    terminal.out << reports::outcome_json(run.outcome, run.report, run.wall);
+    return code;
   }
+  // The user has just typed the command that repeats the run.
+  if (!keep && !run.report.findings.empty()) run.report.findings.front().reproduce.clear();
+  terminal.out << result_text(run.report, code, context, page_in(request.output, "timeline.html"));
   return code;
 }
 

@@ -1,24 +1,21 @@
 // lockstep shrink: the smallest run that still violates the same property in the same way.
 #include <fmt/core.h>
 
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "formats/wording/plain.hpp"
-#include "reports/text/text.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
 
-void print_shrunk(const ShrinkRequest& request, const ShrunkRun& shrunk, const Outcome& outcome,
+void print_shrunk(const ShrinkRequest& request, const ShrunkRun& shrunk, const TestReport& report,
                   const VerbContext& context) {
   reports::TextOptions text = text_options(context, request.verbose);
-  if (!request.output.empty()) {
-    text.reproduce = context.command("replay", request.output);
-    text.report = path_in(request.output, "timeline.html");
-  }
-  context.terminal.out << tell(shrunk) << "\n" << reports::tell(outcome, text);
+  if (!request.output.empty()) text.reproduce = context.command("replay", request.output);
+  text.report = page_in(request.output, "timeline.html");
+  context.terminal.out << tell(shrunk) << "\n" << reports::test_text(report, text);
 }
 
 }  // namespace
@@ -46,21 +43,17 @@ Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context) 
                      {},
                      how_to_find_one(*found, request.run, context)});
   }
-  TimedOutcome timed = explained_run(shrunk->small.scenario);
-  if (!request.property.empty()) timed.outcome.kept_for = {request.property};
+  RunJob job;
+  if (!request.property.empty()) job.requirement.properties = {request.property};
+  const ExplainedRun smallest = explained_run(shrunk->small.scenario, job);
   if (keep) {
-    if (const auto kept = write_output(request.output, files_of(*shrunk, timed), context.terminal);
-        !kept) {
-      return complain(kept.error());
-    }
-    if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << printable(request.output) << "\n";
-    }
+    const Checked<void> saved = save_output(request.output, files_of(*shrunk, smallest), context);
+    if (!saved) return complain(saved.error());
   }
   if (context.json) {
     terminal.out << json_of(*shrunk);
   } else {
-    print_shrunk(request, *shrunk, timed.outcome, context);
+    print_shrunk(request, *shrunk, smallest.report, context);
   }
   return interrupt.flag().load() ? ExitCode::interrupted : ExitCode::met;
 }

@@ -76,10 +76,7 @@ std::vector<Section> exit_code_sections() {
        "",
        {
            exit_term(ExitCode::met, "Every check had the expected result."),
-           exit_term(
-               ExitCode::violation,
-               "Data was damaged, a guarantee or a required property was violated, or `test` found "
-               "a bug or a risk."),
+           exit_term(ExitCode::violation, "A bug, a risk or another violation was found."),
            exit_term(
                ExitCode::undecided,
                "No violation was found, but the result is inconclusive or nothing was tested."),
@@ -88,12 +85,13 @@ std::vector<Section> exit_code_sections() {
            exit_term(ExitCode::bad_file,
                      "A file is invalid or cannot be read or written, or memory ran out."),
            exit_term(ExitCode::internal,
-                     "Lockstep or a lock's code crashed or threw an exception."),
+                     "Lockstep crashed, or a lock's code did in a command that has no status."),
            exit_term(ExitCode::interrupted,
                      "The command was interrupted. Partial results are kept."),
        }},
-      {"Statuses of lockstep test",
-       "Damaged data fails, and protected data passes.",
+      {"Statuses",
+       "`test`, `sweep`, `campaign`, `merge`, `run`, `replay` and `check` end with one of these. "
+       "In a test, damaged data fails, and protected data passes.",
        {
            {"BUG",
             "A correct lock of this type would not fail in this way: it fails without a fault or "
@@ -108,25 +106,20 @@ std::vector<Section> exit_code_sections() {
            {"UNKNOWN", "Too little was observed. The output says what is missing. Exit code 2."},
        }},
       {"Results of single properties",
-       "`run`, `sweep` and `check` report each property. A run fails if it damages data, or "
-       "violates "
-       "one of the lock's guarantees. `--require` chooses other properties. "
+       "With `-v`, `run` and `sweep` report each property. If a run damages data or violates one "
+       "of the lock's guarantees, it is at least a RISK. `--require` chooses other properties. "
        "With `--expect violation`, a violation exits with 0 and a pass with 1.",
        {
            {"PASS", "The property was tested, and no violation was found."},
-           {"FAIL", "The property was violated, and it decides the exit code."},
-           {"WARN",
-            "The property was violated, but it is not guaranteed and not about the data, or "
-            "`--require` leaves it out."},
+           {"FAIL", "The property was violated. The text says if that does not count."},
            {"UNKNOWN", "The check is inconclusive. This does not count as a pass."},
            {"-", "The run did not test the property. This does not count as a pass."},
            {"INFO", "A metric, which cannot pass or fail."},
-           {"ERROR", "Code crashed or threw an exception."},
        }},
       {"",
-       "With `--json`, `verb` is the command, and `status` is its status in lowercase. `check` has "
-       "`holds` and `violated` instead. A command that has no status has `ok`, `fail`, `unknown`, "
-       "`diverged`, `interrupted` or `error`, according to its exit code."},
+       "With `--json`, `verb` is the command, and `status` is its status in lowercase. A command "
+       "that has no status has `ok`, `fail`, `unknown`, `diverged`, `interrupted` or `error`, "
+       "according to its exit code."},
   };
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checker/violation.hpp"
 #include "cli/output/shrink_files.hpp"
 
 namespace lockstep {
@@ -25,18 +24,18 @@ std::string require_flag(const std::vector<std::string>& required) {
   return required.empty() ? "" : fmt::format(" --require {}", fmt::join(required, ","));
 }
 
-ExitCode exit_code_of(reports::Answer answer, bool violation_expected) {
-  if (answer == reports::Answer::unknown) return ExitCode::undecided;
-  if (answer == reports::Answer::error) return ExitCode::internal;
-  const bool violated = answer == reports::Answer::fail;
-  return violated == violation_expected ? ExitCode::met : ExitCode::violation;
-}
-
-void focus_on_required(Outcome& outcome, const std::vector<std::string>& required) {
-  const auto is_violated = [&](const std::string& property) {
-    return violation_of(outcome, property) != nullptr;
-  };
-  if (std::ranges::any_of(required, is_violated)) outcome.kept_for = required;
+void add_require_hint(TestReport& report) {
+  std::vector<std::string> passed;
+  std::vector<std::string> failed;
+  for (const CheckRow& row : report.checks) {
+    if (row.result == CheckResult::pass) passed.push_back(row.property);
+    if (row.result == CheckResult::fail) failed.push_back(row.property);
+  }
+  const std::string intact = worst_harm(passed);
+  // Other violations, such as a stuck lock, are too serious to suggest ignoring them.
+  if (status_of(report) == TestStatus::risk && report.required.empty() && !intact.empty() &&
+      severity_of(failed) == Severity::warning)
+    report.facts.push_back({"Hint", "To fail only on damaged data, add --require " + intact + "."});
 }
 
 }  // namespace lockstep

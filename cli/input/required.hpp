@@ -5,8 +5,7 @@
 #include <vector>
 
 #include "cli/support/complaint.hpp"
-#include "core/outcome.hpp"
-#include "reports/text/answer.hpp"
+#include "findings/test_report.hpp"
 
 namespace lockstep {
 
@@ -16,10 +15,7 @@ Checked<std::vector<std::string>> required_properties(const std::vector<std::str
 /// " --require a,b", or an empty string.
 std::string require_flag(const std::vector<std::string>& required);
 
-/// The exit code for an answer. Errors, divergence and interruption have their own codes.
-ExitCode exit_code_of(reports::Answer answer, bool violation_expected);
-
-/// Makes the diagnosis explain a required property, unless the run violates none of them.
-void focus_on_required(Outcome& outcome, const std::vector<std::string>& required);
+/// Suggests --require if a risk has damaged no data.
+void add_require_hint(TestReport& report);
 
 }  // namespace lockstep

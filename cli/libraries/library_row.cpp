@@ -8,7 +8,7 @@
 #include "cli/libraries/cells.hpp"
 #include "cli/libraries/files.hpp"
 #include "cli/libraries/row_summary.hpp"
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "cli/output/terminal_observer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/assess/test_renderers.hpp"

@@ -2,10 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "checker/damage.hpp"
 #include "cli/output/file.hpp"
 #include "formats/text/suggest.hpp"
-#include "reports/text/answer.hpp"
 
 namespace lockstep {
 namespace {
@@ -82,21 +80,16 @@ Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& export
   return kept;
 }
 
-Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,
-                                               const Outcome& outcome) {
-  return write_exports(exports, [&](const Report& report) {
-    return report.write_checks == nullptr ? report.write(outcome)
-                                          : written_checks(report, outcome, {});
-  });
-}
-
-std::string written_checks(const Report& report, Outcome outcome,
-                           const std::vector<std::string>& required) {
-  for (Verdict& verdict : outcome.verdicts) {
-    verdict.claimed = reports::decides_exit_code(
-        verdict.property, must_pass(verdict, outcome.scenario.resource), required);
-  }
-  return report.write(outcome);
+Checked<void> write_run(const ExplainedRun& run, const reports::Background& background,
+                        const std::vector<Export>& exports, const std::string& directory,
+                        const VerbContext& context) {
+  const auto exported = write_exports(
+      exports, [&](const Report& report) { return written(report, run, background); });
+  if (!exported) return complain(exported.error());
+  if (directory.empty()) return {};
+  std::vector<OutputFile> files = files_of(run, background);
+  files.insert(files.end(), exported->begin(), exported->end());
+  return save_output(directory, files, context);
 }
 
 Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/output/folder.hpp"
+#include "cli/output/result.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {
@@ -30,12 +31,11 @@ Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& export
                                                const Tell& tell);
 
 Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,
-                                               const Outcome& outcome);
-Checked<std::vector<OutputFile>> write_exports(const std::vector<Export>& exports,
                                                const reports::CheckSuite& suite);
 
-/// A run's JUnit, SARIF or Markdown export, which fails for the same properties as the exit code.
-std::string written_checks(const Report& report, Outcome outcome,
-                           const std::vector<std::string>& required);
+/// Writes the exports of a run, and its output directory if there is one.
+Checked<void> write_run(const ExplainedRun& run, const reports::Background& background,
+                        const std::vector<Export>& exports, const std::string& directory,
+                        const VerbContext& context);
 
 }  // namespace lockstep

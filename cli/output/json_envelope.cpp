@@ -23,14 +23,11 @@ std::string status_for(ExitCode code) {
 
 }  // namespace
 
-std::string with_envelope(std::string output, const std::string& verb, const std::string& status,
-                          ExitCode code) {
+std::string with_envelope(std::string output, const std::string& verb, ExitCode code) {
   constexpr std::string_view end = "\n}\n";
   if (!output.starts_with("{\n") || !output.ends_with(end)) return output;
-  const bool has_result = code == ExitCode::met || code == ExitCode::violation;
   for (const auto& [key, value] :
-       {std::pair("verb", verb),
-        std::pair("status", has_result && !status.empty() ? status : status_for(code))}) {
+       {std::pair("verb", verb), std::pair("status", status_for(code))}) {
     // Only the keys of the outermost object have this indentation.
     const std::string start = fmt::format("\n  \"{}\": ", key);
     if (output.find(start) == std::string::npos)

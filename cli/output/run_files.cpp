@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "checker/check_result.hpp"
-#include "checker/damage.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"
@@ -13,24 +11,28 @@
 
 namespace lockstep {
 
-std::string written(const Report& report, const Outcome& outcome,
-                    const reports::Background& background) {
-  const bool page = report.name == "timeline";
-  return page ? reports::timeline_page(outcome, background) : report.write(outcome);
+std::string written(const Report& report, const ExplainedRun& run, reports::Background background) {
+  if (report.name != "timeline") return written(report, run.outcome, run.report);
+  const std::vector<Finding>& findings = run.report.findings;
+  // The page of a built-in scenario compares it with its fix, so it names the damage instead.
+  const bool is_story = !background.title.empty() || background.fixed_outcome;
+  if (!is_story && !findings.empty() && is_open(findings.front()))
+    background.finding = findings.front().kind;
+  return reports::timeline_page(run.outcome, background);
 }
 
-std::vector<OutputFile> files_of(const Outcome& outcome, std::optional<Duration> wall,
-                                 const reports::Background& background) {
+std::vector<OutputFile> files_of(const ExplainedRun& run, const reports::Background& background) {
+  const Outcome& outcome = run.outcome;
   std::vector<OutputFile> files;
   files.push_back({"scenario.toml", write_scenario(outcome.scenario)});
   files.push_back({"history.jsonl", write_history_jsonl(outcome.record.history)});
   files.push_back({"history.pb", write_history_proto(outcome.record.history)});
-  files.push_back({"outcome.json", reports::outcome_json(outcome, wall)});
+  files.push_back({"outcome.json", reports::outcome_json(outcome, run.report, run.wall)});
   for (const Report& report : all_reports()) {
     const std::string name(report.file_name);
     const auto same = [&](const OutputFile& file) { return file.name == name; };
     if (!report.on_request && std::none_of(files.begin(), files.end(), same)) {
-      files.push_back({name, written(report, outcome, background)});
+      files.push_back({name, written(report, run, background)});
     }
   }
   std::ranges::move(log_files(outcome.logs), std::back_inserter(files));
@@ -44,22 +46,10 @@ std::vector<OutputFile> log_files(const std::vector<NodeLog>& logs, const std::s
   return files;
 }
 
-ExitCode code_of(const Outcome& outcome, bool violation_expected) {
-  if (!outcome.failure.empty()) return ExitCode::internal;
-  if (!outcome.diverged.empty()) return ExitCode::diverged;
-  Status claimed = Status::holds;
-  bool violated = false;
-  for (const Verdict& verdict : outcome.verdicts) {
-    violated = violated || verdict.status == Status::violated;
-    if (verdict.tested && must_pass(verdict, outcome.scenario.resource))
-      claimed = worse(claimed, verdict.status);
-  }
-  if (violation_expected && violated) return ExitCode::met;
-  const bool cut_short = !outcome.gave_up.empty() && claimed != Status::violated;
-  if (claimed == Status::unknown || cut_short) return ExitCode::undecided;
-  if (claimed != Status::violated && !tested_safety(outcome.verdicts)) return ExitCode::undecided;
-  if (violation_expected) return ExitCode::violation;
-  return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
+Fact story_fact(std::string label, std::string paragraph, Fact::Kind kind) {
+  std::ranges::replace(paragraph, '\n', ' ');
+  while (paragraph.ends_with(' ')) paragraph.pop_back();
+  return {std::move(label), std::move(paragraph), kind};
 }
 
 reports::Background background_of(const Outcome& outcome, const NamedScenario& saved) {

@@ -13,20 +13,19 @@
 
 namespace lockstep {
 
-/// scenario.toml, outcome.json, history.jsonl, history.pb and the reports. `wall` is how long the
-/// run took; the background is for its page.
-std::vector<OutputFile> files_of(const Outcome& outcome, std::optional<Duration> wall,
+/// scenario.toml, outcome.json, history.jsonl, history.pb and the reports. The background is for
+/// the run's page.
+std::vector<OutputFile> files_of(const ExplainedRun& run,
                                  const reports::Background& background = {});
 /// One of these reports.
-std::string written(const Report& report, const Outcome& outcome,
-                    const reports::Background& background);
-
-/// The exit code of a run that was to be safe, or was to break.
-ExitCode code_of(const Outcome& outcome, bool violation_expected);
+std::string written(const Report& report, const ExplainedRun& run, reports::Background background);
 
 /// What the page of this saved scenario's run tells beside it: where the bug comes from, and the
 /// same run with its fix.
 reports::Background background_of(const Outcome& outcome, const NamedScenario& saved);
+
+/// A paragraph about a built-in scenario, in one line.
+Fact story_fact(std::string label, std::string paragraph, Fact::Kind kind = Fact::Kind::detail);
 
 /// One file for each node, such as node.db-1.log.
 std::vector<OutputFile> log_files(const std::vector<NodeLog>& logs,

@@ -7,7 +7,7 @@
 
 #include "checker/property.hpp"
 #include "cli/input/scenario_file.hpp"
-#include "cli/output/explained_run.hpp"
+#include "cli/output/result.hpp"
 #include "engine/named_scenarios.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -130,12 +130,8 @@ std::string json_of(const ShrunkRun& run) {
   return json.text() + "\n";
 }
 
-std::vector<OutputFile> files_of(const ShrunkRun& run) {
-  return files_of(run, explained_run(run.small.scenario));
-}
-
-std::vector<OutputFile> files_of(const ShrunkRun& run, const TimedOutcome& timed) {
-  std::vector<OutputFile> files = files_of(timed.outcome, timed.wall);
+std::vector<OutputFile> files_of(const ShrunkRun& run, const ExplainedRun& smallest) {
+  std::vector<OutputFile> files = files_of(smallest);
   files.push_back({"found.toml", write_scenario(run.found)});
   files.push_back({"shrink.json", json_of(run)});
   return files;

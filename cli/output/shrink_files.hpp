@@ -29,8 +29,6 @@ std::string json_of(const ShrunkRun& run);
 
 /// The smallest run with its reports, as any saved run; the one that was found as found.toml; and
 /// shrink.json.
-std::vector<OutputFile> files_of(const ShrunkRun& run);
-/// The same, for a caller that already has the explained_run() of the smallest run.
-std::vector<OutputFile> files_of(const ShrunkRun& run, const TimedOutcome& timed);
+std::vector<OutputFile> files_of(const ShrunkRun& run, const ExplainedRun& smallest);
 
 }  // namespace lockstep

@@ -37,7 +37,7 @@ void TerminalObserver::keep_showing(const std::stop_token& stop,
   const Progress::Clock::time_point begin = Progress::Clock::now();
   std::condition_variable_any sleeper;
   std::unique_lock lock(mutex_);
-  Progress display(terminal_, {});
+  Progress display(terminal_);
   bool has_shown = false;
   while (!sleeper.wait_for(lock, stop, 100ms, [&] { return stop.stop_requested(); })) {
     if (!display.due() && (has_shown || Progress::Clock::now() - begin < 1s)) continue;

@@ -5,29 +5,20 @@
 #include <optional>
 
 #include "backends/backend.hpp"
-#include "checker/damage.hpp"
 #include "cli/check/output.hpp"
 #include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
-#include "cli/output/run_files.hpp"
+#include "cli/output/result.hpp"
 #include "cli/output/shrink_files.hpp"
-#include "cli/sweep/coverage.hpp"
-#include "cli/sweep/explained_failure.hpp"
+#include "cli/output/terminal_observer.hpp"
 #include "cli/sweep/files.hpp"
-#include "cli/sweep/job.hpp"
-#include "cli/sweep/see_again.hpp"
-#include "cli/sweep/verdict.hpp"
-#include "cli/verbs.hpp"
-#include "formats/scenario/toml.hpp"
-#include "formats/syntax/json_writer.hpp"
-#include "formats/wording/plain.hpp"
-#include "harness/analysis/odds.hpp"
+#include "cli/sweep/sweep_request.hpp"
+#include "engine/sweep/sweep_report.hpp"
 #include "harness/search/default_faults.hpp"
-#include "harness/sweep.hpp"
+#include "harness/search/strategies/strategy.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/text/sweep_text.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 namespace lockstep {
 namespace {
@@ -38,10 +29,11 @@ void add_odds(JsonWriter& json, const char* name, const Odds& odds) {
   json.key("high").raw(fmt::format("{:.9f}", odds.high)).end();
 }
 
-std::string json_of(const FinishedSweep& sweep) {
+std::string sweep_json(const FinishedSweep& sweep, const TestReport& report) {
   const SweepResult& result = sweep.result;
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "sweep");
+  reports::write_result(json, report);
   json.field("lock", sweep.options.base.lock).field("workload", sweep.options.base.workload);
   json.field("resource", name_of(sweep.options.base.resource));
   json.field("strategy", sweep.strategy);
@@ -51,8 +43,7 @@ std::string json_of(const FinishedSweep& sweep) {
   }
   json.field("runs", result.runs).field("interrupted", result.interrupted);
   json.field("overlapping_runs", result.overlapping_runs);
-  if (const std::string why = untested(sweep); !why.empty()) json.field("untested", why);
-  json.field("not_tested", coverage_gaps(sweep));
+  json.field("not_tested", reports::untested_parts_of(report));
   json.field("failures", result.failures);
   if (result.first_failure_seed) {
     json.field("first_failure_seed", *result.first_failure_seed);
@@ -72,13 +63,12 @@ std::string json_of(const FinishedSweep& sweep) {
   json.field("events", result.events).field("messages", result.messages);
   json.field("holds", result.holds).field("simulated_ms", result.simulated.count() / 1'000'000);
   json.field("wall_ms", sweep.wall.count() / 1'000'000);
-  const reports::SweepSummary summary = summary_of(sweep);
-  auto row = summary.properties.begin();
+  auto row = report.checks.begin();
   json.key("properties").array();
   for (const auto& [name, count] : result.properties) {
     json.object().field("property", name).field("claimed", promised(count));
     json.field("holds", count.holds).field("unknown", count.unknown);
-    json.field("not_tested", count.not_tested).field("result", name_of(result_of(*row++, summary)));
+    json.field("not_tested", count.not_tested).field("result", name_of(row++->result));
     json.field("violated", count.violated).key("first_seed");
     count.first_seed ? json.value(*count.first_seed) : json.null();
     json.field("broken", count.broken).key("first_broken_seed");
@@ -92,47 +82,72 @@ std::string json_of(const FinishedSweep& sweep) {
   return json.text() + "\n";
 }
 
-/// Saves the explained run, the first run that failed each deciding property, and the counts.
-Checked<void> keep(const SweepRequest& request, const FinishedSweep& sweep,
-                   const std::optional<ExplainedFailure>& failure,
-                   const std::vector<OutputFile>& more, Terminal& terminal) {
-  std::vector<OutputFile> files;
-  if (failure) {
-    const TimedOutcome& timed = failure->timed;
-    files =
-        failure->shrunk ? files_of(*failure->shrunk, timed) : files_of(timed.outcome, timed.wall);
-  }
-  for (const auto& [name, count] : sweep.result.properties) {
-    std::optional<std::uint64_t> seed = count.first_broken_seed;
-    const bool is_of_data = is_damage(name, sweep.options.base.resource);
-    if (!seed && reports::decides_exit_code(name, is_of_data, sweep.required))
-      seed = count.first_seed;
-    if (!seed) continue;
-    files.push_back({first_run_file(name), write_scenario(*kept_scenario(sweep.result, *seed))});
-  }
-  files.push_back({"sweep.json", json_of(sweep)});
-  for (OutputFile& file : campaign_files(sweep)) files.push_back(std::move(file));
-  files.insert(files.end(), more.begin(), more.end());
-  return write_output(request.output, files, terminal);
+/// A command that makes the run of this seed again.
+std::string command_for_seed(const SweepRequest& request, const FinishedSweep& sweep,
+                             std::uint64_t seed) {
+  ScenarioRequest scenario = request.scenario;
+  // What a learning strategy draws for a seed depends on all runs before it.
+  const bool learns = find_strategy(request.strategy)->learns;
+  if (!learns) scenario.seed = std::to_string(seed);
+  scenario.swarm |= request.strategy == "swarm";
+  if (request.strategy == "swarm") return command_of(scenario, true) + require_flag(sweep.required);
+  const Shard shard = learns ? sweep.shard : Shard();
+  // Without --shard, the environment may choose one again.
+  return fmt::format(
+      "lockstep sweep{}{} --strategy {} --runs {}{} -o out/seed-{}", words_of(scenario, true),
+      require_flag(sweep.required), request.strategy,
+      learns ? seed - sweep.options.base.seed + 1 : 1,
+      sweep.shard.count > 1 ? fmt::format(" --shard {}/{}", shard.index + 1, shard.count) : "",
+      seed);
 }
 
-void print_sweep(const SweepRequest& request, const FinishedSweep& sweep,
-                 const std::optional<ExplainedFailure>& failure, ExitCode code,
-                 const VerbContext& context) {
-  const reports::SweepSummary summary = summary_of(sweep);
-  reports::TextOptions text = text_options(context, request.verbose);
-  text.exit_code = static_cast<int>(code);
-  text.violation_expected = request.expect == "violation";
-  if (!request.output.empty()) text.report = path_in(request.output, "index.html");
-  reports::SweepNotes notes{.next = next_steps(sweep),
-                            .digest = fmt::format("{:016x}", sweep.result.digest)};
-  if (failure && (request.verbose || reports::answer_of(summary) != reports::Answer::pass)) {
-    notes.diagnosis = diagnose(failure->timed.outcome);
-    notes.explained_run = describe_explained_run(*failure);
-    if (failure->shrunk) notes.appendix = tell(*failure->shrunk);
-    text.reproduce = SeeAgain(request, sweep, context).first();
+InvestigatedSweep investigated(const SweepRequest& request, const SweepJob& job,
+                               const FinishedSweep& sweep, const VerbContext& context,
+                               JobObserver& observer) {
+  const std::string& output = request.output;
+  SweepInvestigation how{.explains_all = !output.empty() || request.verbose};
+  if (job.will_shrink && !sweep.result.interrupted) {
+    how.shrinking = job.budget ? shrinking_within(*job.budget - sweep.wall) : ShrinkOptions();
+    how.shrinking->interrupted = &observer.interrupted();
   }
-  context.terminal.out << reports::tell(summary, text, notes);
+  InvestigatedSweep done = investigate(sweep, how, observer);
+  for (Finding& finding : done.report.findings) {
+    const bool is_main = &finding == done.report.findings.data();
+    finding.reproduce =
+        output.empty() || !has_run(finding)
+            ? command_for_seed(request, sweep, finding.seed)
+            : context.command(
+                  "replay", is_main ? output : path_in(output, reports::scenario_file_of(finding)));
+  }
+  add_require_hint(done.report);
+  return done;
+}
+
+/// With --expect violation, the only case is the search for one.
+reports::CheckSuite suite_of_sweep(const TestReport& report, ExitCode code,
+                                   bool expects_violation) {
+  reports::CheckSuite suite = reports::test_suite(report);
+  if (expects_violation) {
+    suite.cases = {
+        {.name = "finds-a-violation",
+         .failure = code == ExitCode::violation ? "expected a violation, but found none" : "",
+         .undecided = code != ExitCode::met && code != ExitCode::violation,
+         .remark = code == ExitCode::met ? "" : main_gap_of(report).text}};
+  }
+  for (reports::CheckCase& one : suite.cases) one.is_error = one.undecided && code != ExitCode::met;
+  return suite;
+}
+
+Checked<void> save_sweep(const std::string& directory, const FinishedSweep& sweep,
+                         const InvestigatedSweep& done, std::vector<OutputFile> files,
+                         const VerbContext& context) {
+  if (done.main) {
+    std::ranges::move(done.shrunk ? files_of(*done.shrunk, *done.main) : files_of(*done.main),
+                      std::back_inserter(files));
+  }
+  files.push_back({"sweep.json", sweep_json(sweep, done.report)});
+  std::ranges::move(sweep_files(sweep, done.report, directory), std::back_inserter(files));
+  return save_output(directory, files, context);
 }
 
 /// `exhaustive` draws nothing from seeds: it is what `lockstep exhaust` does, asked for in the
@@ -197,34 +212,25 @@ Checked<ExitCode> sweep_seeds(const SweepRequest& asked, VerbContext context) {
   Checked<SweepJob> job = job_of(request, terminal);
   if (!job) return complain(job.error());
   if (context.json) job->announces_seeds = true;
-  const Checked<FinishedSweep> finished = carry_out(*job, terminal);
-  if (!finished) return complain(finished.error());
-  const SeeAgain again(request, *finished, context);
-  const bool violation_expected = request.expect == "violation";
-  const reports::CheckSuite suite = suite_of(
-      *finished, violation_expected,
-      [&](const std::string& property, std::uint64_t seed) { return again.of(property, seed); });
-  const bool shows_cause = !context.json && (request.verbose || !terminal.quiet);
-  const std::optional<ExplainedFailure> failure =
-      kept || shows_cause ? explain_failure(request, *job, *finished, terminal) : std::nullopt;
-  const ExitCode code = failure && failure->interrupted ? ExitCode::interrupted
-                                                        : code_of(*finished, violation_expected);
-  // First what a person or a pipe gets: a file that can't be written then loses nothing.
-  if (context.json) {
-    context.set_status(name_of(reports::answer_of(summary_of(*finished))));
-    terminal.out << json_of(*finished);
-  } else {
-    print_sweep(request, *finished, failure, code, context);
-  }
-  terminal.out << std::flush;
+  TerminalObserver observer(terminal);
+  const CampaignResult<FinishedSweep> sweep = carry_out(*job, observer);
+  if (!sweep) return complain(complaint_of(sweep.error(), job->campaign, "continue with --resume"));
+  const InvestigatedSweep done = investigated(request, *job, *sweep, context, observer);
+  const bool expects_violation = request.expect == "violation";
+  // Other shards have all the seeds, which must not fail a job of a batch system.
+  const bool has_no_seeds = sweep->planned == 0 && sweep->result.runs == 0;
+  const ExitCode code = has_no_seeds ? ExitCode::met : exit_code_of(done.report, expects_violation);
+  // The result is printed first, so that it is not lost if a file cannot be written.
+  terminal.out << (context.json ? sweep_json(*sweep, done.report)
+                                : result_text(done.report, code, context,
+                                              page_in(request.output, "index.html")))
+               << std::flush;
+  const reports::CheckSuite suite = suite_of_sweep(done.report, code, expects_violation);
   const auto exported = write_exports(*exports, suite);
   if (!exported) return complain(exported.error());
   if (kept) {
-    const Checked<void> ok = keep(request, *finished, failure, *exported, terminal);
+    const Checked<void> ok = save_sweep(request.output, *sweep, done, *exported, context);
     if (!ok) return complain(ok.error());
-    if (context.json && !terminal.quiet) {
-      terminal.err << "saved to " << printable(request.output) << "\n";
-    }
   }
   const auto told = tell_machines(suite, request.junit, terminal);
   if (!told) return complain(told.error());

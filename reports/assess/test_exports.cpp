@@ -1,4 +1,4 @@
-// The result of `lockstep test` for programs: JSON, and the checks behind JUnit and SARIF.
+// A result for programs: JSON, and the checks behind JUnit and SARIF.
 #include <fmt/core.h>
 
 #include "formats/syntax/json_writer.hpp"
@@ -135,11 +135,8 @@ void write_ledger(JsonWriter& json, const TestLedger& ledger) {
 
 void write_test(JsonWriter& json, const TestReport& report) {
   json.object().field("schema_version", 1).field("verb", "test");
-  json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
-  json.field("target", report.subject).key("findings").array();
-  for (const Finding& finding : report.findings) write_finding(json, finding);
-  json.end();
-  write_gaps(json, report);
+  json.field("target", report.subject);
+  write_result(json, report);
   json.field("tested", report.tested).field("not_tested", untested_parts_of(report));
   json.field("inferred", report.inferred).field("warnings", report.warnings).key("lease_ms");
   report.lease ? json.value(*report.lease / 1ms) : json.null();
@@ -166,13 +163,21 @@ CheckCase case_of(const Finding& finding) {
   } else {
     one.remark = finding.accepted ? "accepted risk: " + one.description : one.description;
     if (!finding.reason.empty()) one.remark += ". Reason: " + finding.reason;
-    one.otherwise = finding.accepted ? CheckResult::fail : CheckResult::pass;
+    one.is_accepted = finding.accepted;
   }
   add_evidence(one, finding.diagnosis);
   return one;
 }
 
 }  // namespace
+
+void write_result(JsonWriter& json, const TestReport& report) {
+  json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
+  json.key("findings").array();
+  for (const Finding& finding : report.findings) write_finding(json, finding);
+  json.end();
+  write_gaps(json, report);
+}
 
 std::string test_json(const TestReport& report) {
   JsonWriter json;
@@ -190,17 +195,18 @@ std::string tests_json(const std::vector<TestReport>& reports) {
 }
 
 CheckSuite test_suite(const TestReport& report) {
-  CheckSuite suite{"lockstep test", std::to_string(report.seed), {}, report.warnings};
+  CheckSuite suite{"lockstep " + report.verb, std::to_string(report.seed), {}, report.warnings};
   for (const Finding& finding : report.findings) suite.cases.push_back(case_of(finding));
   if (status_of(report) != TestStatus::bug) {
     CheckCase no_bugs{"no-bugs"};
-    no_bugs.description = "the test finished its plan and found no bug";
+    no_bugs.description = fmt::format("the {} finished its plan and found no bug", report.verb);
     const Gap gap = main_gap_of(report);
     no_bugs.undecided = no_bugs.is_error = gap.forbids_pass();
     no_bugs.remark = gap.text;
     no_bugs.detail = gap.remedy;
     suite.cases.push_back(std::move(no_bugs));
-    suite.warnings.push_back("not tested: " + listed(untested_parts_of(report)));
+    if (const std::vector<std::string> parts = untested_parts_of(report); !parts.empty())
+      suite.warnings.push_back("not tested: " + listed(parts));
   }
   for (CheckCase& one : suite.cases) {
     if (one.file.empty()) one.file = report.file;

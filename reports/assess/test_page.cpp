@@ -1,4 +1,4 @@
-// The result of `lockstep test` as an HTML page. It opens with the findings, most serious first.
+// The result of a test or a sweep as an HTML page. It opens with the findings, most serious first.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -39,30 +39,31 @@ std::optional<Picture> picture_of_model(const Finding& finding) {
   return picture.empty() ? std::nullopt : std::optional(std::move(picture));
 }
 
-std::string finding_body(const Finding& finding) {
+std::string finding_body(const Finding& finding, bool can_accept) {
   const Diagnosis& diagnosis = finding.diagnosis;
   const std::optional<Picture> picture = picture_of_model(finding);
-  return render_template(embedded::finding_html,
-                         {{"cause_html", picture ? picture->named(diagnosis.cause)
-                                                 : with_lane_colors(diagnosis, diagnosis.cause)},
-                          {"margin", margin_text(finding)},
-                          {"is_wide", picture.has_value()},
-                          {"code_html", code_and_data(diagnosis)},
-                          {"fix", printable(fix_of(finding))},
-                          {"fix_command", diagnosis.fix.command},
-                          {"picture_html", picture ? picture->html(escaped(name_of(finding)) + "-")
-                                                   : step_pictures(diagnosis)},
-                          {"timeline", timeline_file_of(finding)},
-                          // A single run cannot show that it matches no serial order.
-                          {"verb", finding.id == not_serializable_risk ? "test" : "explain"},
-                          {"scenario", scenario_file_of(finding)},
-                          {"plugins", plugin_flags()},
-                          {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding) &&
-                                               finding.id != not_serializable_risk},
-                          {"acceptance", accept_option(finding)}});
+  return render_template(
+      embedded::finding_html,
+      {{"cause_html",
+        picture ? picture->named(diagnosis.cause) : with_lane_colors(diagnosis, diagnosis.cause)},
+       {"margin", margin_text(finding)},
+       {"is_wide", picture.has_value()},
+       {"code_html", code_and_data(diagnosis)},
+       {"fix", printable(fix_of(finding))},
+       {"fix_command", diagnosis.fix.command},
+       {"picture_html",
+        picture ? picture->html(escaped(name_of(finding)) + "-") : step_pictures(diagnosis)},
+       {"timeline", timeline_file_of(finding)},
+       // A single run cannot show that it matches no serial order.
+       {"verb", finding.id == not_serializable_risk ? "test" : "replay"},
+       {"scenario", scenario_file_of(finding)},
+       {"plugins", plugin_flags()},
+       {"is_open_risk", can_accept && finding.kind == FindingKind::risk && is_open(finding) &&
+                            finding.id != not_serializable_risk},
+       {"acceptance", accept_option(finding)}});
 }
 
-TemplateData finding_section(const Finding& finding) {
+TemplateData finding_section(const Finding& finding, bool can_accept) {
   const std::vector<CodeExcerpt> code = code_excerpts(finding.diagnosis);
   const bool has_line = !code.empty() && !code.front().line.file.empty();
   const bool is_note = finding.kind == FindingKind::note;
@@ -72,7 +73,7 @@ TemplateData finding_section(const Finding& finding) {
           {"kind_html", kind_badge(finding.kind, finding.accepted)},
           {"sentence", printable(sentence_case(rank + summary_of(finding)))},
           {"place", has_line ? brief_text(file_and_line(code.front().line)) : ""},
-          {"body_html", is_note ? "" : finding_body(finding)}};
+          {"body_html", is_note ? "" : finding_body(finding, can_accept)}};
 }
 
 /// One row for each fault that led to a listed finding, worst first. A bug that needs no fault
@@ -93,6 +94,28 @@ std::vector<TemplateData> failure_rows(const TestReport& report) {
                     {"result_html", kind_badge(result.kind, finding->accepted)},
                     {"id", result.id},
                     {"margin", margin_text(*finding)}});
+  }
+  return rows;
+}
+
+std::vector<TemplateData> check_rows(const TestReport& report) {
+  std::vector<TemplateData> rows;
+  for (const CheckRow& row : report.checks) {
+    const std::string label(label_of(row.result));
+    const Severity failure = row.is_required ? severity_of({row.property}) : Severity::warning;
+    rows.push_back({{"property", row.property},
+                    {"result_html", row.result == CheckResult::pass   ? badge(Severity::fine, label)
+                                    : row.result == CheckResult::fail ? badge(failure, label)
+                                                                      : inconclusive_badge(label)},
+                    {"text", printable(row.text)}});
+  }
+  return rows;
+}
+
+std::vector<TemplateData> fact_rows(const TestReport& report) {
+  std::vector<TemplateData> rows;
+  for (const Fact& fact : report.facts) {
+    if (!fact.text.empty()) rows.push_back({{"label", fact.label}, {"text", printable(fact.text)}});
   }
   return rows;
 }
@@ -123,13 +146,14 @@ std::string test_page(const TestReport& report) {
   std::vector<TemplateData> first;
   std::vector<TemplateData> others;
   for (std::size_t i = 0; i < report.findings.size(); ++i) {
-    (i == 0 && opens_with_finding ? first : others).push_back(finding_section(report.findings[i]));
+    (i == 0 && opens_with_finding ? first : others)
+        .push_back(finding_section(report.findings[i], report.can_accept_risks));
   }
   std::vector<std::string> passed = report.tested;
   std::erase_if(passed, [&](const std::string& fault) { return report.failures.contains(fault); });
   const std::string title = printable(title_of(report));
   return render_page(
-      embedded::test_html, title + ": test", PagePolicy::nothing,
+      embedded::test_html, title + ": " + report.verb, PagePolicy::nothing,
       {{"style", test_style()},
        {"subject", title},
        {"runs", effort_text(report)},
@@ -149,6 +173,9 @@ std::string test_page(const TestReport& report) {
        {"coverage", coverage_text(report)},
        {"open", further_gaps_of(report, true)},
        {"endpoints", endpoint_lines(report.endpoints, true)},
+       {"is_test", report.verb == "test"},
+       {"checks", check_rows(report)},
+       {"facts", fact_rows(report)},
        {"warnings", report.warnings}});
 }
 

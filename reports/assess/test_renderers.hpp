@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "findings/test_report.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/export/check_report.hpp"
 #include "reports/text/answer.hpp"
 
@@ -37,6 +38,8 @@ std::string timeline_file_of(const Finding& finding);
 std::string log_prefix_of(const Finding& finding);
 
 std::string test_text(const TestReport& report, const TextOptions& options);
+/// The fields "status", "summary", "findings", "unknown", "remedy" and "gaps" of the open object.
+void write_result(JsonWriter& json, const TestReport& report);
 std::string test_json(const TestReport& report);
 /// Reads what test_json() wrote. Returns nothing for any other text.
 std::optional<TestReport> read_test_json(std::string_view text);

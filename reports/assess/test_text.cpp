@@ -1,5 +1,5 @@
-// The result of `lockstep test` on the terminal. The first lines say whether the lock is safe, and
-// what to change.
+// The result of a test, a sweep, a run or a check on the terminal. The first lines say whether the
+// lock is safe, and what to change.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,9 +51,9 @@ class TestText {
       // No row of the table stands for this risk.
       const auto race = std::ranges::find(report_.findings, not_serializable_risk, &Finding::id);
       const bool has_race = race != report_.findings.end() && is_open(*race);
-      return paragraphs({first_line() + next_step(), has_race ? details(*race) : "",
-                         race_list(report_, style_, is_full()), table(), finding_lists(0),
-                         coverage(true), ending()});
+      return paragraphs({first_line() + next_step(), has_race ? details(*race) : "", note_details(),
+                         options_.evidence, race_list(report_, style_, is_full()), table(),
+                         finding_lists(0), coverage(true), ending()});
     }
     const Finding& main = report_.findings.front();
     const std::string answer = first_line() + cause_and_fix(main);
@@ -69,6 +69,7 @@ class TestText {
     for (std::size_t i = 1; is_full() && i < report_.findings.size(); ++i) {
       blocks.push_back(details(report_.findings[i]));
     }
+    blocks.push_back(options_.evidence);
     blocks.push_back(race_list(report_, style_, is_full()));
     blocks.push_back(table());
     blocks.push_back(rest);
@@ -78,7 +79,16 @@ class TestText {
  private:
   bool is_full() const { return options_.detail == Detail::full; }
 
+  bool is_test() const { return report_.verb == "test"; }
+
+  /// A test does not explain its notes, but a single run shows how its data was protected.
+  std::string note_details() const {
+    if (is_test() || !is_full() || report_.findings.empty()) return "";
+    return diagnosis_text(report_.findings.front().diagnosis, options_.colour);
+  }
+
   std::string table() const {
+    if (!is_test()) return is_full() ? all_checks(report_.checks, options_.colour) : "";
     return status_ == TestStatus::bug ? "" : margin_table(report_, style_);
   }
 
@@ -121,6 +131,7 @@ class TestText {
     const bool has_accepted = std::ranges::any_of(report_.findings, &Finding::accepted);
     const std::string text =
         status_ == TestStatus::unknown ? main_gap_of(report_).remedy
+        : !is_test()                   ? ""
         : report_.has_only_saved_runs  ? "Keep it as a regression test."
         : std::ranges::any_of(report_.findings, is_unbounded)
             ? "Check the margins below. [accept] does not state them, so any margin passes."
@@ -132,8 +143,8 @@ class TestText {
   /// A risk's headline names its fault. Without differences, nothing else would name the damage.
   std::string damage_of(const Finding& finding) const {
     const Diagnosis& diagnosis = finding.diagnosis;
-    const bool is_unnamed = finding.kind == FindingKind::risk && diagnosis.differences.empty() &&
-                            diagnosis.property == "invariants";
+    const bool is_unnamed = is_test() && finding.kind == FindingKind::risk &&
+                            diagnosis.differences.empty() && diagnosis.property == "invariants";
     return is_unnamed ? labelled(style_.bold("Data"), diagnosis.result, diagnosis_indent) : "";
   }
 
@@ -208,7 +219,7 @@ class TestText {
     if (lists_gaps) text += further_gaps();
     if (lists_gaps) text += field("Not tested", untested_parts_of(report_));
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
-    return text;
+    return text + fact_lines(report_.facts, options_);
   }
 
   std::string further_gaps() const {
@@ -254,18 +265,19 @@ class TestText {
                      name_of(kind));
     };
     std::string counts = count(FindingKind::bug);
-    if (status_ != TestStatus::bug) {
+    if (status_ != TestStatus::bug && report_.verb != "check") {
       const auto accepted = std::ranges::count(report_.findings, true, &Finding::accepted);
       counts += ", " + count(FindingKind::risk);
       if (accepted > 0) counts += fmt::format(", {} accepted", accepted);
     }
     const std::string code =
         options_.exit_code ? fmt::format(" (exit {})", *options_.exit_code) : "";
-    return text + fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,
-                              effort_text(report_),
-                              report_.was_interrupted ? " until it was interrupted"
-                              : report_.was_cut_short ? " in the time for searching"
-                                                      : "");
+    return text +
+           fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,
+                       effort_text(report_) + (report_.seeds.empty() ? "" : ", " + report_.seeds),
+                       report_.was_interrupted ? " until it was interrupted"
+                       : report_.was_cut_short ? " in the time for searching"
+                                               : "");
   }
 
   const TestReport& report_;

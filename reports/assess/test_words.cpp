@@ -77,6 +77,7 @@ std::vector<std::string> endpoint_lines(const Endpoints& endpoints, bool is_full
 }
 
 std::string effort_text(const TestReport& report) {
+  if (report.verb == "check") return counted(report.operations, "operation");
   return counted(report.runs, "run") +
          (report.experiments == 0 ? "" : " and " + counted(report.experiments, "experiment"));
 }
@@ -121,6 +122,8 @@ std::string summary_of(const TestReport& report) {
   switch (status_of(report)) {
     case TestStatus::bug: return summary_of(report.findings.front());
     case TestStatus::risk:
+      // Only a test has searched for bugs, and has measured the condition of the risk.
+      if (report.verb != "test") return report.findings.front().diagnosis.result;
       return (report.findings.front().race ? "a race was found: " : "no bug found, but ") +
              summary_of(report.findings.front());
     case TestStatus::unknown: return main_gap_of(report).text;
@@ -130,6 +133,7 @@ std::string summary_of(const TestReport& report) {
   const std::string part =
       report.shards > 1 ? fmt::format(" of shard {}/{}", report.shard, report.shards) : "";
   const std::string runs = effort_text(report) + part;
+  if (!report.required.empty()) return listed(report.required) + " passed in " + runs;
   if (accepted == 0 && report.has_only_saved_runs)
     return "the saved run " +
            (report.saved.empty() ? "shows no bug or risk" : report.saved.front().text);

@@ -6,9 +6,7 @@
 #include <sstream>
 
 #include "findings/diagnosis/code_excerpts.hpp"
-#include "findings/diagnosis/warnings.hpp"
 #include "formats/wording/plain.hpp"
-#include "formats/wording/plugin_flags.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {
@@ -63,11 +61,7 @@ std::size_t count_with(const CheckSuite& suite, CheckResult result) {
 
 /// Why a case that does not fail the command is not a pass either.
 std::string skipped_text(const CheckCase& one) {
-  if (one.undecided) return undecided_text(one);
-  if (one.otherwise == CheckResult::not_tested) return one.remark;
-  const std::string_view prefix =
-      one.otherwise == CheckResult::fail ? unguaranteed_failure : "metric";
-  return fmt::format("{}: {}", prefix, one.remark);
+  return one.undecided ? undecided_text(one) : one.remark;
 }
 
 std::vector<std::string> detail_lines(const CheckCase& one) {
@@ -120,34 +114,9 @@ std::string junit_result(const CheckCase& one) {
   return fmt::format("<skipped message=\"{}\"/>", in_xml(skipped_text(one)));
 }
 
-/// `open` says why the run as a whole is inconclusive; it is empty if it is not.
-CheckCase case_of(const Verdict& verdict, const std::string& open) {
-  CheckCase one{verdict.property};
-  one.file = "scenario.toml";
-  if (verdict.status == Status::violated) {
-    (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
-    one.detail = "lockstep run scenario.toml" + plugin_flags();
-    one.otherwise = CheckResult::fail;
-  } else if (!open.empty() && verdict.tested) {
-    one.undecided = true;
-    one.remark = open;
-  } else if (check_result(verdict) != CheckResult::pass) {
-    one.undecided = is_inconclusive(verdict);
-    one.otherwise = check_result(verdict);
-    one.remark = verdict.explanation;
-  }
-  return one;
-}
-
 std::string step_text(const StoryStep& step) {
   const std::string mark = step.mark.empty() ? "" : " (" + step.mark + ")";
   return fmt::format("{} s {}: {}{}", to_text(step.at), step.who, step.text, mark);
-}
-
-void add_diagnosis(CheckCase& one, const Diagnosis& diagnosis) {
-  add_evidence(one, diagnosis);
-  const std::string fix = diagnosis.fix.text.empty() ? "" : "Fix: " + diagnosis.fix.text + "\n";
-  one.detail = fmt::format("Cause: {}\n{}{}", diagnosis.cause, fix, one.detail);
 }
 
 }  // namespace
@@ -169,41 +138,8 @@ void add_evidence(CheckCase& one, const Diagnosis& diagnosis) {
 }
 
 CheckResult result_of(const CheckCase& one) {
-  if (!one.failure.empty()) return CheckResult::fail;
-  return one.undecided ? CheckResult::unknown : one.otherwise;
-}
-
-CheckSuite suite_of(const Outcome& outcome) {
-  CheckSuite suite{"lockstep " + outcome.scenario.lock, std::to_string(outcome.scenario.seed), {}};
-  const auto diagnosis = diagnose(outcome);
-  const bool program_failed = std::ranges::any_of(outcome.program_errors, &ProgramError::fatal);
-  const std::string open = !outcome.diverged.empty() ? "this run is not reproducible"
-                           : program_failed          ? "a program failed"
-                                                     : outcome.gave_up;
-  bool has_failed = false;
-  for (const Verdict& verdict : outcome.verdicts) {
-    CheckCase one = case_of(verdict, open);
-    // CI systems show the first failure, which may not be the explained property.
-    const bool is_first_failure = !has_failed && !one.failure.empty();
-    has_failed = has_failed || is_first_failure;
-    if (diagnosis && (verdict.property == diagnosis->property || is_first_failure)) {
-      add_diagnosis(one, *diagnosis);
-    }
-    suite.cases.push_back(std::move(one));
-  }
-  if (!outcome.failure.empty()) suite.cases.push_back({"no bug ends a run", outcome.failure});
-  if (!outcome.diverged.empty()) {
-    suite.cases.push_back(
-        {"a run can be repeated", "two runs of the same scenario differ", outcome.diverged});
-  }
-  if (program_failed) {
-    suite.cases.push_back({.name = "programs run without errors",
-                           .undecided = true,
-                           .remark = outcome.gave_up,
-                           .is_error = true});
-  }
-  suite.warnings = warnings(outcome, !program_failed);
-  return suite;
+  if (!one.failure.empty() || one.is_accepted) return CheckResult::fail;
+  return one.undecided ? CheckResult::unknown : CheckResult::pass;
 }
 
 std::string undecided_text(const CheckCase& one) {
@@ -266,8 +202,7 @@ std::string step_summary(const CheckSuite& suite) {
                   in_markdown(suite.name), count_with(suite, CheckResult::pass),
                   counted(suite.cases.size(), "check") + " passed", suite.seed);
   for (const CheckCase& one : suite.cases) {
-    const bool unguaranteed = result_of(one) == CheckResult::fail && one.failure.empty();
-    const std::string_view mark = unguaranteed ? unguaranteed_failure : label_of(result_of(one));
+    const std::string_view mark = one.is_accepted ? "ACCEPTED" : label_of(result_of(one));
     std::string why = one.failure.empty() ? one.remark : one.failure;
     if (!one.failure.empty() && !one.detail.empty() && one.steps.empty()) why += ": " + one.detail;
     text += fmt::format("| {} | {} | {} |\n", mark, in_markdown(one.name), in_markdown(why));
@@ -276,11 +211,18 @@ std::string step_summary(const CheckSuite& suite) {
   return text + markdown_warnings(suite.warnings) + "\n";
 }
 
+Report markdown() {
+  return {.name = "markdown",
+          .summary = "a summary for a pull request",
+          .file_name = "summary.md",
+          .on_request = true,
+          .write_checks = step_summary};
+}
+
 Report junit() {
   return {.name = "junit",
-          .summary = "JUnit XML for CI servers, with one test case per check",
+          .summary = "JUnit XML for CI servers, with one test case per finding",
           .file_name = "junit.xml",
-          .write = [](const Outcome& outcome) { return junit_xml(suite_of(outcome)); },
           .on_request = true,
           .write_checks = junit_xml};
 }

@@ -21,9 +21,7 @@ struct CheckCase {
   Duration wall{};
   std::string remark{};              // the reason for any result other than `failure`
   std::vector<std::string> steps{};  // what led to it, in the order of time
-  /// The result if there is no `failure` and the case is not `undecided`. Here `fail` means a
-  /// violation of a property that the lock does not guarantee, which leaves the exit code alone.
-  CheckResult otherwise = CheckResult::pass;
+  bool is_accepted = false;          // a risk that leaves the exit code alone
   bool is_error = false;                 // it is undecided, and that fails the command
   int line = 0;                          // in `file`; 0 if it is unknown
   std::vector<SourceLine> step_lines{};  // for each of `steps`, if any is known
@@ -35,17 +33,12 @@ void add_evidence(CheckCase& one, const Diagnosis& diagnosis);
 
 CheckResult result_of(const CheckCase& one);
 
-constexpr std::string_view unguaranteed_failure = "WARN (not guaranteed)";
-
 struct CheckSuite {
   std::string name;
   std::string seed;  // the first
   std::vector<CheckCase> cases;
   std::vector<std::string> warnings{};
 };
-
-/// The properties of one run, each a check.
-CheckSuite suite_of(const Outcome& outcome);
 
 /// "undecided", and why if that is known.
 std::string undecided_text(const CheckCase& one);

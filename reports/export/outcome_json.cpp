@@ -7,6 +7,7 @@
 #include "findings/diagnosis/diagnosis.hpp"
 #include "formats/scenario/fields.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/export/diagnosis_json.hpp"
 #include "reports/report.hpp"
 
@@ -294,10 +295,12 @@ void write_record(JsonWriter& json, const Record& record) {
 
 }  // namespace
 
-std::string outcome_json(const Outcome& outcome, std::optional<Duration> wall) {
+std::string outcome_json(const Outcome& outcome, const TestReport& result,
+                         std::optional<Duration> wall) {
   JsonWriter json;
   json.object();
   json.field("schema_version", outcome_schema_version);
+  write_result(json, result);
   write_verdicts(json, outcome.verdicts);
   write_diagnosis(json, outcome);
   write_story(json, outcome);
@@ -322,7 +325,9 @@ Report outcome_json() {
   return {.name = "outcome_json",
           .summary = "the results, diagnosis, scenario and events as JSON",
           .file_name = "outcome.json",
-          .write = [](const Outcome& outcome) { return outcome_json(outcome, std::nullopt); }};
+          .write_result = [](const Outcome& outcome, const TestReport& result) {
+            return outcome_json(outcome, result, std::nullopt);
+          }};
 }
 
 }  // namespace lockstep::reports

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/outcome.hpp"
+#include "findings/test_report.hpp"
 
 namespace lockstep::reports {
 
@@ -13,6 +14,7 @@ constexpr std::int64_t outcome_schema_version = 1;
 
 /// Ends with a newline. `wall` is how long the run took, where the caller has measured it: it is
 /// all that may differ between two runs of one scenario.
-std::string outcome_json(const Outcome& outcome, std::optional<Duration> wall);
+std::string outcome_json(const Outcome& outcome, const TestReport& result,
+                         std::optional<Duration> wall);
 
 }  // namespace lockstep::reports

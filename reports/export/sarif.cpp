@@ -94,10 +94,6 @@ void write_invocation(JsonWriter& json, const CheckSuite& suite) {
   json.key("invocations").array().object();
   json.field("executionSuccessful", std::ranges::none_of(suite.cases, &CheckCase::is_error));
   json.key("toolExecutionNotifications").array();
-  for (const CheckCase& one : suite.cases) {
-    if (result_of(one) != CheckResult::not_tested) continue;
-    write_notification(json, "note", one.name + ": " + one.remark);
-  }
   for (const std::string& warning : suite.warnings) write_notification(json, "warning", warning);
   json.end().end().end();
 }
@@ -154,7 +150,6 @@ Report sarif() {
   return {.name = "sarif",
           .summary = "violations as SARIF 2.1.0, for code scanning tools",
           .file_name = "lockstep.sarif",
-          .write = [](const Outcome& outcome) { return sarif_of(suite_of(outcome)); },
           .on_request = true,
           .write_checks = sarif_of};
 }

@@ -9,6 +9,7 @@
 #include "core/scenario.hpp"
 #include "findings/diagnosis/failure.hpp"
 #include "findings/diagnosis/warnings.hpp"
+#include "findings/run_facts.hpp"
 #include "formats/text/base64.hpp"
 #include "formats/text/gzip.hpp"
 #include "reports/html/evidence_diagram.hpp"
@@ -117,7 +118,7 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
                           .picture_html = has_picture ? view.picture_section() : "",
                           .prevention_html = prevention(outcome, view.picture(), !has_diagram) +
                                              (has_diagram ? evidence_diagram(*diagnosis) : ""),
-                          .text_report = tell(outcome, {}),
+                          .text_report = run_details(outcome),
                           .data = timeline_data(outcome)});
 }
 

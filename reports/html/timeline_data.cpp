@@ -13,11 +13,11 @@
 #include "findings/diagnosis/story.hpp"
 #include "findings/diagnosis/timeline_lanes.hpp"
 #include "findings/diagnosis/traced.hpp"
+#include "findings/run_facts.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/plugin_flags.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -15,10 +15,10 @@
 #include "formats/history/jsonl.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
+#include "harness/assess/status/run_report.hpp"
 #include "harness/run.hpp"
-#include "reports/export/outcome_json.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/report.hpp"
-#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {
@@ -32,12 +32,11 @@ std::string environment(const char* name, const char* otherwise) {
 
 using RunFiles = std::map<std::string, std::string>;  // content by name
 
-RunFiles files_to_keep(const Outcome& outcome) {
+RunFiles files_to_keep(const Outcome& outcome, const TestReport& result) {
   RunFiles files = {{"scenario.toml", write_scenario(outcome.scenario)},
-                    {"history.jsonl", write_history_jsonl(outcome.record.history)},
-                    {"outcome.json", reports::outcome_json(outcome, std::nullopt)}};
+                    {"history.jsonl", write_history_jsonl(outcome.record.history)}};
   for (const Report& report : all_reports()) {
-    if (!report.on_request) files.emplace(report.file_name, report.write(outcome));
+    if (!report.on_request) files.emplace(report.file_name, written(report, outcome, result));
   }
   return files;
 }
@@ -51,13 +50,13 @@ bool write(const fs::path& path, const std::string& content) {
 
 /// Saves the run to a new directory, unless one has it already, so that nothing is overwritten.
 /// Returns an empty string if not all of it could be written.
-std::string keep(const Outcome& outcome) {
+std::string keep(const Outcome& outcome, const TestReport& result) {
   std::error_code failed;
   const fs::path root = fs::absolute(environment("LOCKSTEP_FAILURES", "lockstep-failures"), failed);
   fs::create_directories(root, failed);
   if (failed) return {};
   const std::string name = fmt::format("{}-seed-{}", outcome.scenario.lock, outcome.scenario.seed);
-  const RunFiles files = files_to_keep(outcome);
+  const RunFiles files = files_to_keep(outcome, result);
   for (int number = 1;; ++number) {
     const fs::path folder = root / (number == 1 ? name : fmt::format("{}-{}", name, number));
     const bool is_new = fs::create_directory(folder, failed);
@@ -123,8 +122,9 @@ std::string story_of(const DrawOptions& options, std::uint64_t seed) {
   RunOptions traced;
   traced.trace = true;
   const Outcome outcome = run(draw(options, seed), traced);
-  const std::string folder = keep(outcome);
-  std::string text = "\n\n" + reports::tell(outcome, {});
+  const TestReport result = assess::report_of_run(outcome);
+  const std::string folder = keep(outcome, result);
+  std::string text = "\n\n" + reports::test_text(result, {});
   if (folder.empty()) return text + "\n  (the run could not be saved)";
   text += "\n  seed      " + std::to_string(seed);
   text += "\n  replay    " + replay_command(folder);

@@ -32,11 +32,8 @@ rm -rf "${folder:?}/tested"
 rm -rf "${folder:?}/campaign"
 "$lockstep" sweep redis-setpx --faults pause --runs 100 -q --expect violation \
   -o "$folder/campaign" >/dev/null
-# What its page says how to make of the first failure, word by word.
-for verb in odds envelope; do
-  words=$(grep -o "lockstep $verb [^<]*failure\.1\.[^<]*" "$folder/campaign/index.html" | head -n 1)
-  (cd "$folder/campaign" && "$lockstep" ${words#lockstep } -q >/dev/null)
-done
+"$lockstep" envelope redis-setpx --x pause=0..20s --y lease=1s..30s --columns 4 --runs 2 -q \
+  -o "$folder/campaign/envelope" >/dev/null
 rm -rf "${folder:?}/matrix"
 "$lockstep" matrix --locks redis-setpx,zk-seq,pg-for-update --faults contention,pause,client-crash,fence-all --runs 5 -q \
   -o "$folder/matrix" >/dev/null || [[ $? -lt 64 ]]

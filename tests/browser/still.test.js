@@ -7,8 +7,8 @@ import { browser, clean, folder, open, shot } from "./driver.js";
 import { everywhere, accessibilityViolations } from "./screens.js";
 
 after(() => browser.close());
-const pages = { matrix: "matrix/index.html", campaign: "campaign/index.html", made: "campaign/failure.1.odds/odds.html",
-                odds: "odds.html", envelope: "campaign/failure.1.envelope/envelope.html" };
+const pages = { matrix: "matrix/index.html", campaign: "campaign/index.html", odds: "odds.html",
+                envelope: "campaign/envelope/envelope.html" };
 
 for (const [name, file] of Object.entries(pages)) {
   everywhere(`axe finds nothing in the page ${name}`, async () => {
@@ -18,22 +18,9 @@ for (const [name, file] of Object.entries(pages)) {
   });
 }
 
-everywhere("the campaign's commands make the pages that it names", async () => {
-  const { page, seen } = await open(pages.campaign, { still: true });
-  await page.locator(".causes summary").first().click();
-  const made = await page.locator(".causes code:not(.copy)", { hasText: "failure.1." }).allTextContents();
-  assert.deepEqual(made, ["failure.1.odds/odds.html", "failure.1.envelope/envelope.html"]);
-  for (const [file, heading] of [[made[0], /became inevitable/], [made[1], /redis-setpx/]]) {
-    const { page: other, seen: too } = await open(`campaign/${file}`, { still: true });
-    assert.match(await other.textContent("h1"), heading);
-    clean(too);
-  }
-  clean(seen);
-});
-
 test("a campaign says first what went wrong, and links to nothing that is not there", async () => {
   const { page, seen } = await open(pages.campaign, { still: true });
-  assert.match(await page.textContent(".lead"), /^In \d+ of 100 runs, (an update is lost|two )/);
+  assert.match(await page.textContent(".headline"), /^RISK Unsafe if /);
   for (const file of await page.$$eval("a[href]", (links) => links.map((link) => link.getAttribute("href")))) {
     assert.ok(fs.existsSync(path.join(folder, "campaign", file)), file);
   }

@@ -48,11 +48,11 @@ TEST_F(NoFalsePass, ExportsFailOnDamageThatTheLockDoesNotPrevent) {
   lockstep_with({"sweep", "redis-setpx", "--faults", "pause", "--runs", "20", "--junit",
                  path("j.xml"), "--export", "markdown=" + path("summary.md"), "--export",
                  "sarif=" + path("s.json")});
-  EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| FAIL | no-lost-update"));
-  EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| NOT TESTED | token-order"));
-  EXPECT_THAT(content(path("j.xml")), testing::ContainsRegex("no-lost-update[^>]*>\n *<failure"));
+  EXPECT_THAT(content(path("summary.md")), testing::HasSubstr("| FAIL | risk/pause"));
+  EXPECT_THAT(content(path("summary.md")), testing::ContainsRegex("not tested: .*token-order"));
+  EXPECT_THAT(content(path("j.xml")), testing::ContainsRegex("risk/pause[^>]*>\n *<failure"));
   const auto results = nlohmann::json::parse(content(path("s.json")))["runs"][0]["results"];
-  EXPECT_THAT(results.dump(), testing::HasSubstr("no-lost-update"));
+  EXPECT_THAT(results.dump(), testing::HasSubstr("risk/pause"));
   for (const nlohmann::json& result : results) {
     EXPECT_EQ(result["kind"], "fail");
     EXPECT_TRUE(result["locations"][0].contains("physicalLocation"));

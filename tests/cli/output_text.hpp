@@ -66,6 +66,11 @@ inline std::vector<std::string> paragraphs_in(std::string_view text) {
   return split_at(text, "\n\n");
 }
 
+/// The first line of `lockstep check` below its status.
+inline std::string first_evidence_line(std::string_view text) {
+  return first_line(paragraphs_in(text).at(1));
+}
+
 inline std::size_t count_occurrences(std::string_view text, std::string_view part) {
   return split_at(text, part).size() - 1;
 }

@@ -28,8 +28,8 @@ TEST_F(Program, IsRunSavedAndReplayed) {
   const std::string worker = file("worker.sh", both_at_once);
   const Ran ran = lockstep_with({"run", worker, "--service", "none", "-o", path("out")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("FAIL  belief-exclusion"));
-  EXPECT_EQ(lockstep_with({"replay", path("out")}).code, ExitCode::met);
+  EXPECT_THAT(ran.out, testing::StartsWith("RISK  "));
+  EXPECT_EQ(lockstep_with({"replay", path("out")}).code, ExitCode::violation);
 }
 
 TEST_F(Program, ADivergedReplayNamesTheEnvironmentVariable) {

@@ -137,16 +137,15 @@ TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
   }
 }
 
-TEST_F(Pasted, SLOW_APromiseIsShownBeforeWhatWasNeverPromised) {
-  // Of redlock under these, seed 102 breaks a promise; seed 2 harms the resource alone.
+TEST_F(Pasted, SLOW_WhatASweepAndItsCampaignSaveFailsAgain) {
   const Said swept = type(
       "lockstep sweep redlock --faults pause,server-clock-jump,partition -n 120 -q -o X --campaign "
       "x.sqlite");
   EXPECT_EQ(swept.code, 1) << swept.text;
   EXPECT_EQ(type("lockstep run X").code, 1);
-  EXPECT_EQ(type("lockstep replay X/first.belief-exclusion.toml").code, 1);
+  EXPECT_EQ(type("lockstep replay X/finding.pause.toml").code, 1);
   EXPECT_EQ(type("lockstep replay X/failure.1.toml").code, 1);
-  EXPECT_EQ(type("lockstep shrink X -p belief-exclusion -q").code, 0);
+  EXPECT_EQ(type("lockstep shrink X -q").code, 0);
   const Said told = type("lockstep campaign x.sqlite");
   EXPECT_EQ(type(after("Reproduce  ", told.text)).code, 1) << told.text;
 }

@@ -204,16 +204,16 @@ TEST(Mischief, StateAcrossRunsIsCaught) {
   EXPECT_THAT(said.text, testing::ContainsRegex("keep[ \n]+state between runs"));
 }
 
-TEST(Mischief, AThrowIsTheRunsFailure) {
+TEST(Mischief, AThrowIsABug) {
   const Said said = mischief("throws");
-  EXPECT_EQ(said.code, 70) << said.text;
+  EXPECT_EQ(said.code, 1) << said.text;
   EXPECT_THAT(said.text, HasSubstr("the release has thrown"));
-  EXPECT_EQ(mischief("throws-no-exception").code, 70);
+  EXPECT_EQ(mischief("throws-no-exception").code, 1);
 }
 
 TEST(Mischief, ACrashIsToldWithItsLastWords) {
   const Said said = mischief("crashes");
-  EXPECT_EQ(said.code, 70) << said.text;
+  EXPECT_EQ(said.code, 1) << said.text;
   EXPECT_THAT(said.text, testing::ContainsRegex("mine.cpp:7: an[ \n]+assertion"));
 }
 
@@ -282,7 +282,7 @@ nlohmann::json mischief_sweep(const std::string& arguments, int code) {
 }
 
 TEST(Mischief, ASweepGoesOnAndTellsTheFirstSeed) {
-  const nlohmann::json crashing = mischief_sweep("crashes --runs 8", 70);
+  const nlohmann::json crashing = mischief_sweep("crashes --runs 8", 1);
   EXPECT_EQ(crashing.at("failures"), 8);
   EXPECT_EQ(crashing.at("first_failure_seed"), 1);
   EXPECT_EQ(mischief_sweep("keeps-state --runs 8", 3).at("diverged"), 8);
@@ -292,7 +292,7 @@ TEST(Mischief, ASweepGoesOnAndTellsTheFirstSeed) {
 TEST(Mischief, OtherRunsAreJudgedAllTheSame) {
   const Said said =
       with_plugin("mischief", "sweep", "crashes-in-some-runs --runs 30 --faults none --json -q");
-  EXPECT_EQ(said.code, 70) << said.text;
+  EXPECT_EQ(said.code, 1) << said.text;
   const auto count = [&](const std::string& name, std::size_t from) {
     const std::size_t at = said.text.find("\"" + name + "\": ", from);
     return at == std::string::npos ? -1 : std::stoi(said.text.substr(at + name.size() + 4));
@@ -305,7 +305,7 @@ TEST(Mischief, OtherRunsAreJudgedAllTheSame) {
 
 TEST(Mischief, SLOW_EveryKindOfItEndsItsOwnRunsAlone) {
   for (const auto& [line, code] :
-       {std::pair("throws", 70), std::pair("throws-no-exception", 70),
+       {std::pair("throws", 1), std::pair("throws-no-exception", 1),
         std::pair("never-returns --max-cpu 1", 2), std::pair("floods --max-events 20000", 2),
         std::pair("prints", 2), std::pair("draws-from-rand", 3), std::pair("reads-the-clock", 3)}) {
     EXPECT_EQ(mischief_sweep(std::string(line) + " --runs 2", code).at("runs"), 2) << line;

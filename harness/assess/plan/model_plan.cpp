@@ -9,7 +9,6 @@
 #include "harness/assess/plan/model_injections.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/catalog/defects.hpp"
-#include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
@@ -198,8 +197,8 @@ class ModelPlan final : public Plan {
     return runs;
   }
 
-  std::vector<Condition> conditions_of(const Scenario& scenario) const override {
-    std::vector<Condition> all = conditions_in(watched_run(scenario), type_);
+  std::vector<Condition> conditions_of(const Outcome& run) const override {
+    std::vector<Condition> all = conditions_in(run, type_);
     for (Condition& condition : all) {
       // A partition between the servers of this lock may be one that makes it fail over.
       const bool may_fail_over =

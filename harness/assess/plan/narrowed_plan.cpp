@@ -5,6 +5,7 @@
 
 #include "checker/work/footprint.hpp"
 #include "core/point.hpp"
+#include "harness/contained.hpp"
 #include "harness/directed/orders.hpp"
 
 namespace lockstep::assess {
@@ -135,11 +136,13 @@ std::vector<Trial> NarrowedPlan::selected(std::vector<Trial> trials) const {
 
 Trial NarrowedPlan::trial_of(std::size_t saved) const {
   const SavedTrial& one = saved_[saved];
-  return {
-      .scenario = one.scenario,
-      .conditions = one.conditions.empty() ? whole_->conditions_of(one.scenario) : one.conditions,
-      .reports_risks = one.reports_risks,
-      .saved = saved};
+  std::vector<Condition> all = one.conditions;
+  if (all.empty() && whole_->type().is_program) all = {conditions::contention};
+  if (all.empty()) all = whole_->conditions_of(watched_run(one.scenario));
+  return {.scenario = one.scenario,
+          .conditions = std::move(all),
+          .reports_risks = one.reports_risks,
+          .saved = saved};
 }
 
 }  // namespace lockstep::assess

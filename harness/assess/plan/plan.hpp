@@ -40,9 +40,10 @@ class Plan {
     return {};
   }
 
-  /// The conditions of a scenario that this plan did not make. A program's follow from its run.
-  virtual std::vector<Condition> conditions_of(const Scenario&) const {
-    return {conditions::contention};
+  /// The conditions of a model's run that this plan did not make. A program needs none, because
+  /// classify() reads them from its faults.
+  virtual std::vector<Condition> conditions_of(const Outcome& run) const {
+    return conditions_in(run, type());
   }
 
   /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.

@@ -192,11 +192,6 @@ class ProgramPlan final : public Plan {
     return lock_trials(reachable, observations_.front(), profile_, selection_);
   }
 
-  std::vector<Condition> conditions_of(const Scenario& scenario) const override {
-    if (profile_.type.is_program) return {conditions::contention};
-    return conditions_in(watched_run(scenario), profile_.type);
-  }
-
   bool has_used(Duration budget) const override {
     return profile_.type.is_program ||
            planned_ >= static_cast<std::uint64_t>(budget / 1s) * model_runs_per_second;

@@ -121,6 +121,15 @@ class Classifier {
                    overlap->property};
   }
 
+  /// Only a guarantee that no rule knows can still be a bug, because bug() has excused the others.
+  Symptom required(const Verdict& violation) const {
+    const bool has_rule = std::ranges::count(bug_rules, violation.property, &BugRule::property) > 0;
+    if (violation.claimed && !has_rule && record_.faults.empty() &&
+        excuse_for(violation).allowance == Allowance::nothing)
+      return bug_named(violation.property, violation.property);
+    return {FindingKind::risk, risk_of(violation), violation.property};
+  }
+
  private:
   const Verdict* violated(std::string_view property) const {
     return violation_of(outcome_, std::string(property));
@@ -406,6 +415,11 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
     limit->kind = FindingKind::note;
   }
   return limit;
+}
+
+Symptom classify_required(const Outcome& outcome, const Verdict& violation, const Trial& trial,
+                          const LockType& type) {
+  return Classifier(outcome, trial, type).required(violation);
 }
 
 std::optional<Misconduct> misconduct_behind(const Outcome& outcome, const Trial& trial,

@@ -27,6 +27,11 @@ struct Symptom {
 /// Returns the most serious symptom of a run of this trial, or of a shrunk version of it.
 std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, const LockType& type);
 
+/// The bug or risk of a violation that the user requires not to happen, and for which classify()
+/// returns only a note or nothing.
+Symptom classify_required(const Outcome& outcome, const Verdict& violation, const Trial& trial,
+                          const LockType& type);
+
 /// What makes two holders a bug, if the run's faults would otherwise excuse them.
 std::optional<Misconduct> misconduct_behind(const Outcome& outcome, const Trial& trial,
                                             const LockType& type);

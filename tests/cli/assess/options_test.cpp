@@ -112,10 +112,10 @@ TEST(NamesOfFaults, WorkInARunAndInTheMatrix) {
 
 TEST(JsonOutput, AlwaysHasTheVerbAndAStatus) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> commands{
-      {{"run", "write-after-pause"}, "fail"},
-      {{"sweep", "redlock", "-f", "pause", "-n", "50"}, "fail"},
-      {{"run", "write-after-pause", "--require", "linearizable"}, "warn"},
-      {{"replay", "write-after-pause"}, "fail"},
+      {{"run", "write-after-pause"}, "risk"},
+      {{"sweep", "redlock", "-f", "pause", "-n", "50"}, "risk"},
+      {{"run", "write-after-pause", "--require", "linearizable"}, "pass"},
+      {{"replay", "write-after-pause"}, "risk"},
       {{"list", "faults"}, "ok"},
       {{"version"}, "ok"},
       {{"test", "no-such-lock"}, "error"},

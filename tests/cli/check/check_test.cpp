@@ -23,7 +23,7 @@ TEST_F(Check, AHistoryThatHoldsExitsWith0) {
                              "[{:process 0 :type :invoke :f :acquire}\n"
                              " {:process 0 :type :ok :f :acquire}]"));
   EXPECT_EQ(ran.code, ExitCode::met);
-  EXPECT_THAT(ran.out, testing::StartsWith("linearizable"));
+  EXPECT_THAT(ran.out, testing::StartsWith("PASS  "));
   EXPECT_EQ(ran.err, "");
 }
 
@@ -156,7 +156,7 @@ TEST_F(Check, TheLockRecordedFromEtcdIsNotExclusive) {
   if (!std::filesystem::exists(recorded)) GTEST_SKIP() << "absent: " << recorded;
   const Ran ran = check(recorded.string());
   EXPECT_EQ(ran.code, ExitCode::violation);
-  EXPECT_THAT(ran.out, testing::StartsWith("not linearizable"));
+  EXPECT_THAT(ran.out, testing::StartsWith("BUG  "));
   EXPECT_THAT(ran.out,
               HasSubstr("process 3, process 0 and process 1 hold the lock at the same time"));
 }

@@ -17,7 +17,7 @@ class CheckKinds : public ScratchFolder {
   /// Expects a pass. Each hold is two operations, an acquire and a release.
   void expect_no_overlap(const std::string& text, int holds, std::size_t locks) {
     const nlohmann::json result = run_json({"check", file("one.log", text)});
-    EXPECT_EQ(result.at("status"), "holds");
+    EXPECT_EQ(result.at("status"), "pass");
     EXPECT_EQ(result.at("operations"), 2 * holds);
     EXPECT_EQ(result.at("keys").size(), locks);
   }

@@ -67,7 +67,7 @@ TEST_F(CheckOpenEnd, ReportsThatNoLineNamesTheLock) {
                                                "2026-12-04 10:15:08 host=a lock released\n"
                                                "2026-12-04 10:15:09 host=b lock released\n")});
   EXPECT_EQ(ran.code, ExitCode::violation);
-  expect_cli_golden("check/unnamed_lock", first_line(ran.out));
+  expect_cli_golden("check/unnamed_lock", first_evidence_line(ran.out));
 }
 
 }  // namespace

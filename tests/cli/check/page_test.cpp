@@ -29,7 +29,7 @@ TEST_F(CheckPage, TheDirectoryCanBeCheckedAgainWithoutOptions) {
   const Ran first = lockstep_with({"check", log, "-o", path("out")});
   const Ran again = lockstep_with({"check", path("out")});
   EXPECT_EQ(again.code, ExitCode::violation) << again.err;
-  EXPECT_EQ(first_line(again.out), first_line(first.out));
+  EXPECT_EQ(first_evidence_line(again.out), first_evidence_line(first.out));
 }
 
 TEST_F(CheckPage, WithoutAnyHoldThereIsNothingToDraw) {

@@ -88,7 +88,7 @@ TEST_F(CheckTimes, OtherDatesDecideTheOrderOfDayAndMonth) {
                      held("md", "12/04/2026 10:15:05", "12/04/2026 10:15:06")});
   // Nothing shows that these two files order day and month differently.
   EXPECT_EQ(alike.code, ExitCode::undecided) << alike.out;
-  expect_cli_golden("check/mixed_date_orders", first_line(unambiguous.out));
+  expect_cli_golden("check/mixed_date_orders", first_evidence_line(unambiguous.out));
 }
 
 TEST_F(CheckTimes, TheDatesOptionSetsTheOrderOfDayAndMonth) {

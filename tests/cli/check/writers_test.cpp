@@ -53,7 +53,7 @@ TEST_F(CheckWriters, AHoldEndsInTheFileOfTheNextDay) {
       {"check", file("api-1-2026-12-04.log", log_line("01", "acquired")),
        file("api-1-2026-12-05.log", log_line("05", "released")),
        file("api-2-2026-12-04.log", log_line("03", "acquired") + log_line("07", "released"))});
-  expect_cli_golden("check/hold_across_files", first_line(ran.out));
+  expect_cli_golden("check/hold_across_files", first_evidence_line(ran.out));
 }
 
 TEST_F(CheckWriters, AHostThatAcquiresTwiceIsUndecidedUntilAFieldNamesTheOwner) {
@@ -75,7 +75,7 @@ TEST_F(CheckWriters, OneOrSeveralFieldsCanNameTheLock) {
   EXPECT_THAT(overlaps_in({"--field", "zone=lock", shelves()}), testing::ElementsAre("a|b|x"));
   const nlohmann::json result =
       run_json({"check", "--field", "zone=lock", "--field", "at.shelf=lock", shelves()});
-  EXPECT_EQ(result.at("status"), "holds");
+  EXPECT_EQ(result.at("status"), "pass");
   EXPECT_THAT(field_of_each(result.at("keys"), "key"), testing::ElementsAre("x/7", "x/8"));
 }
 

@@ -37,7 +37,7 @@ class AnswerFirst : public ScratchFolder {
     EXPECT_LE(lines.size(), 25U) << ran.out;
     for (const std::string& line : lines) EXPECT_LE(columns(line), 80U) << line;
     const std::string status = split_at(lines.front(), "  ").front();
-    EXPECT_THAT(status, testing::AnyOf("PASS", "WARN", "FAIL", "RISK", "UNKNOWN"));
+    EXPECT_THAT(status, testing::AnyOf("BUG", "RISK", "PASS", "UNKNOWN"));
     EXPECT_THAT(lines.back(), StartsWith(status + " "));
     EXPECT_THAT(lines.back(), HasSubstr("(exit " + std::to_string(static_cast<int>(ran.code))));
   }
@@ -49,13 +49,10 @@ class AnswerFirst : public ScratchFolder {
     expect_one_screen(ran);
   }
 
-  /// Leaves out the wall-clock time at the end of a sweep's output.
-  static std::string without_time(const Ran& ran) { return ran.out.substr(0, ran.out.rfind(", ")); }
-
   static std::string cause_in(const Ran& ran) {
     const Words causes = substrings_between(ran.out + "\n", "\nCause  ", "\n\n");
     EXPECT_EQ(causes.size(), 1U) << ran.out;
-    return causes.empty() ? "" : causes.front();
+    return causes.empty() ? "" : split_at(causes.front(), "\nFix ").front();
   }
 };
 
@@ -76,7 +73,7 @@ TEST_F(AnswerFirst, APassingSweep) {
       lockstep_with({"sweep", "redis-setpx-lease", "--resource", "same-store", "--runs", "200"});
   expect_one_screen(ran);
   EXPECT_THAT(ran.err, Not(HasSubstr("seed")));  // a slow sweep may print its progress
-  expect_cli_golden("answer/passing_sweep", without_time(ran));
+  expect_cli_golden("answer/passing_sweep", ran.out);
 }
 
 TEST_F(AnswerFirst, SLOW_AFailingSweep) {
@@ -84,7 +81,20 @@ TEST_F(AnswerFirst, SLOW_AFailingSweep) {
       {"sweep", "redis-setpx", "--faults", "pause", "--runs", "200", "-o", path("out")});
   expect_one_screen(ran);
   EXPECT_THAT(ran.err, Not(HasSubstr("seed")));  // a slow sweep may print its progress
-  expect_cli_golden("answer/failing_sweep", without_time(ran));
+  expect_cli_golden("answer/failing_sweep", ran.out);
+}
+
+TEST_F(AnswerFirst, ADefectIsABugInARunItsReplayASweepAndACampaign) {
+  const auto expect_bug = [](const Words& args) {
+    const nlohmann::json result = run_json(args);
+    EXPECT_EQ(result.at("status"), "bug") << args.front();
+    EXPECT_EQ(result.at("findings").at(0).at("id"), "foreign-release") << args.front();
+  };
+  expect_bug({"sweep", "redis-setpx-del", "--faults", "pause", "--runs", "10", "--no-shrink", "-o",
+              path("sweep"), "--campaign", path("all.sqlite")});
+  expect_bug({"campaign", path("all.sqlite")});
+  expect_bug({"run", path("sweep/scenario.toml")});
+  expect_bug({"replay", path("sweep")});
 }
 
 TEST_F(AnswerFirst, TheDemo) {
@@ -93,12 +103,14 @@ TEST_F(AnswerFirst, TheDemo) {
   expect_cli_golden("answer/demo", ran.out);
 }
 
-TEST_F(AnswerFirst, SLOW_EverySavedScenarioFitsOnOneScreenAndSaysFailOnlyIfItExitsWith1) {
+TEST_F(AnswerFirst, SLOW_EverySavedScenarioFitsOnOneScreenAndHasAFindingOnlyIfItExitsWith1) {
   for (const NamedScenario& saved : named_scenarios()) {
     SCOPED_TRACE(saved.name);
     const Ran ran = lockstep_with({"run", saved.name});
     expect_one_screen(ran);
-    EXPECT_EQ(count_occurrences(ran.out, "FAIL") > 0, ran.code == ExitCode::violation) << ran.out;
+    EXPECT_EQ(ran.out.starts_with("BUG") || ran.out.starts_with("RISK"),
+              ran.code == ExitCode::violation)
+        << ran.out;
   }
 }
 
@@ -119,26 +131,26 @@ TEST_F(AnswerFirst, SLOW_QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
 }
 
 TEST_F(AnswerFirst, SLOW_LostUpdatesFailAlthoughNoGuaranteeIsViolated) {
-  expect_answer(redlock_sweep, "FAIL", ExitCode::violation);
-  expect_answer(redlock_sweep + Words{"--require", "belief-exclusion"}, "WARN", ExitCode::met);
-  expect_cli_golden("answer/damaging_sweep", without_time(lockstep_with(redlock_sweep)));
+  expect_answer(redlock_sweep, "RISK", ExitCode::violation);
+  expect_answer(redlock_sweep + Words{"--require", "belief-exclusion"}, "PASS", ExitCode::met);
+  expect_cli_golden("answer/damaging_sweep", lockstep_with(redlock_sweep).out);
 }
 
 TEST_F(AnswerFirst, AFailureWithoutLostUpdatesSaysSo) {
-  expect_answer(fenced_sweep, "FAIL", ExitCode::violation);
+  expect_answer(fenced_sweep, "RISK", ExitCode::violation);
   expect_answer(fenced_sweep + require_no_loss, "PASS", ExitCode::met);
-  expect_cli_golden("answer/fenced_sweep", without_time(lockstep_with(fenced_sweep)));
+  expect_cli_golden("answer/fenced_sweep", lockstep_with(fenced_sweep).out);
 }
 
 TEST_F(AnswerFirst, ExactlyTheRequiredPropertiesDecideTheExitCodeOfARun) {
   const Words bug = {"run", "write-after-pause"};
-  expect_answer(bug + require_no_loss, "FAIL", ExitCode::violation);
-  expect_answer(bug + Words{"--require", "linearizable"}, "WARN", ExitCode::met);
-  expect_answer(bug + Words{"--require", "linearizable,no-lost-update"}, "FAIL",
+  expect_answer(bug + require_no_loss, "RISK", ExitCode::violation);
+  expect_answer(bug + Words{"--require", "linearizable"}, "PASS", ExitCode::met);
+  expect_answer(bug + Words{"--require", "linearizable,no-lost-update"}, "RISK",
                 ExitCode::violation);
-  expect_answer(bug + require_no_loss + Words{"--require", "linearizable"}, "FAIL",
+  expect_answer(bug + require_no_loss + Words{"--require", "linearizable"}, "RISK",
                 ExitCode::violation);
-  expect_answer(bug + require_no_loss + Words{"--expect", "violation"}, "FAIL", ExitCode::met);
+  expect_answer(bug + require_no_loss + Words{"--expect", "violation"}, "RISK", ExitCode::met);
   expect_answer(Words{"run", "write-after-pause-fixed"} + require_no_loss, "PASS", ExitCode::met);
 }
 
@@ -214,18 +226,11 @@ TEST_F(AnswerFirst, SLOW_TheSweepPageStartsWithTheCauseOfALostUpdate) {
   lockstep_with({"sweep", "redis-setpx", "--faults", "pause,client-crash,partition", "--runs",
                  "100", "--no-shrink", "-o", path("sweep")});
   const std::string page = content(path("sweep/index.html"));
-  EXPECT_THAT(substrings_between(page, "<h2>", "</h2>"),
-              testing::ElementsAre("Cause", "Fix", "Failures by cause", "Checks"));
-  const std::string first_link = substrings_between(page, "<a href=\"", ".html\"").at(0);
+  EXPECT_THAT(substrings_between(page, "class=\"headline\">", "</h2>").at(0), HasSubstr("RISK"));
+  const std::string first = substrings_between(page, "<a href=\"finding.", ".html\"").at(0);
   EXPECT_EQ(
-      lockstep_with(Words{"run", path("sweep/" + first_link + ".toml")} + require_no_loss).code,
+      lockstep_with(Words{"run", path("sweep/finding." + first + ".toml")} + require_no_loss).code,
       ExitCode::violation);
-  const std::string table = substrings_between(page, "causes\">", "</table>").at(0);
-  Words titles = substrings_between(table, "<th scope=\"row\">", "</th>");
-  expect_cli_golden("answer/sweep_page_titles", joined_by(titles, "\n"));
-  std::ranges::sort(titles);
-  EXPECT_EQ(std::ranges::adjacent_find(titles), titles.end());
-  EXPECT_THAT(page, Not(HasSubstr("→")));
 }
 
 }  // namespace

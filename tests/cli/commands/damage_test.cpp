@@ -33,18 +33,16 @@ TEST_F(DamagedData, FailsARunAndItsExports) {
         {command, damaging_scenario(), "--json", "--export", "junit=" + path("junit.xml")});
     EXPECT_EQ(ran.code, ExitCode::violation) << command << ran.err;
     const nlohmann::json result = nlohmann::json::parse(ran.out);
-    EXPECT_EQ(result.at("status"), "fail");
+    EXPECT_EQ(result.at("status"), "risk");
     for (const nlohmann::json& verdict : result.at("verdicts"))
       EXPECT_FALSE(verdict.at("status") == "violated" && verdict.at("claimed")) << verdict;
-    EXPECT_THAT(content(path("junit.xml")),
-                testing::ContainsRegex("no-lost-update[^>]*>\n *<failure"));
+    EXPECT_THAT(content(path("junit.xml")), testing::ContainsRegex("risk/[^>]*>\n *<failure"));
   }
 }
 
 TEST_F(DamagedData, FailsASweepAndItsExports) {
   EXPECT_EQ(sweep_with({"--export", "junit=" + path("junit.xml")}).code, ExitCode::violation);
-  EXPECT_THAT(content(path("junit.xml")),
-              testing::ContainsRegex("no-lost-update[^>]*>\n *<failure"));
+  EXPECT_THAT(content(path("junit.xml")), testing::ContainsRegex("risk/[^>]*>\n *<failure"));
   EXPECT_LT(nlohmann::json::parse(sweep_with({"--fail-fast", "--json"}).out).at("runs"), 12);
 }
 
@@ -60,7 +58,7 @@ TEST_F(DamagedData, ProtectedDataPasses) {
 TEST_F(DamagedData, FailsACampaignAndItsMerge) {
   sweep_with({"--campaign", path("night.sqlite")});
   EXPECT_EQ(lockstep_with({"campaign", path("night.sqlite")}).code, ExitCode::violation);
-  EXPECT_EQ(run_json({"campaign", path("night.sqlite")}).at("status"), "fail");
+  EXPECT_EQ(run_json({"campaign", path("night.sqlite")}).at("status"), "risk");
   EXPECT_EQ(lockstep_with({"merge", path("all.sqlite"), path("night.sqlite")}).code,
             ExitCode::violation);
 }

@@ -28,14 +28,14 @@ class Replay : public ScratchFolder {
 
 TEST_F(Replay, ASavedRunIsTheSameAgain) {
   const Ran ran = lockstep_with({"replay", saved()});
-  EXPECT_EQ(ran.code, ExitCode::met);
+  EXPECT_EQ(ran.code, lockstep_with({"run", path("run/scenario.toml")}).code);
   EXPECT_THAT(ran.out, StartsWith("reproduced: digest "));
 }
 
 TEST_F(Replay, ARunThatWasCutShortIsReplayedAsFarAsItWent) {
   lockstep_with({"run", "zk-seq", "--faults", "pause", "--max-events", "600", "-o", path("cut")});
   const Ran again = lockstep_with({"replay", path("cut")});
-  EXPECT_EQ(again.code, ExitCode::met) << again.out;
+  EXPECT_EQ(again.code, ExitCode::undecided) << again.out;
   lockstep_with({"replay", path("cut"), "-o", path("again")});
   const auto cut = nlohmann::json::parse(content(path("again/outcome.json")));
   EXPECT_EQ(cut.at("stats").at("events"), 600);

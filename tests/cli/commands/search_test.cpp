@@ -19,7 +19,7 @@ TEST_F(SearchVerbs, SLOW_StrategiesAreListedAndCanBeChosen) {
                                    "--json", "-o", path(name)});
     EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
     EXPECT_THAT(ran.out, HasSubstr("\"strategy\": \"" + std::string(name) + "\""));
-    EXPECT_EQ(lockstep_with({"replay", path(name)}).code, ExitCode::met);
+    EXPECT_EQ(lockstep_with({"replay", path(name)}).code, ExitCode::violation);
   }
 }
 
@@ -75,7 +75,7 @@ TEST_F(SearchVerbs, ExhaustKeepsTheViolatingRun) {
                                  "violation", "--json", "-o", path("found")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("\"property\": "));
-  EXPECT_EQ(lockstep_with({"replay", path("found")}).code, ExitCode::met);
+  EXPECT_EQ(lockstep_with({"replay", path("found")}).code, ExitCode::violation);
 }
 
 TEST_F(SearchVerbs, ExhaustWritesIntoItsFolderAgain) {

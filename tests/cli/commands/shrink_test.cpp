@@ -15,7 +15,7 @@ TEST_F(ShrinkVerb, ASavedBugIsToldMinimalWithItsThresholds) {
   expect_cli_golden("shrink/saved_bug", paragraphs_in(ran.out).front());
   EXPECT_THAT(names("small"),
               testing::IsSupersetOf({"scenario.toml", "found.toml", "shrink.json"}));
-  EXPECT_EQ(lockstep_with({"replay", path("small")}).code, ExitCode::met);
+  EXPECT_EQ(lockstep_with({"replay", path("small")}).code, ExitCode::violation);
   EXPECT_EQ(lockstep_with({"run", path("small/scenario.toml"), "--expect", "violation"}).code,
             ExitCode::met);
 }

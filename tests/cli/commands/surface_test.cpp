@@ -59,7 +59,7 @@ TEST_F(Surface, AReplayComparesASavedRunAndWritesItsTimelineAndExports) {
   lockstep_with({"run", "write-after-pause", "-o", path("run")});
   const Ran ran = lockstep_with({"replay", path("run"), "--json", "-o", path("again"), "--export",
                                  "edn=" + path("history.edn")});
-  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   EXPECT_EQ(nlohmann::json::parse(ran.out).at("same"), true);
   EXPECT_EQ(content(path("again/history.jsonl")), content(path("run/history.jsonl")));
   EXPECT_THAT(content(path("history.edn")), HasSubstr(":acquire"));

@@ -5,7 +5,8 @@
 #include <array>
 #include <csignal>
 
-#include "cli/sweep/campaign_rows.hpp"
+#include "cli/sweep/sweep_request.hpp"
+#include "engine/sweep/campaign_rows.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -52,7 +53,7 @@ TEST_F(Campaigns, ShowingOneHasTheExitCodeOfItsSweep) {
   EXPECT_EQ(sweep("a.sqlite").code, ExitCode::violation);
   const Ran shown = lockstep_with({"campaign", path("a.sqlite")});
   EXPECT_EQ(shown.code, ExitCode::violation);
-  EXPECT_THAT(shown.out, HasSubstr("FAIL "));
+  EXPECT_THAT(shown.out, testing::StartsWith("RISK "));
   EXPECT_EQ(sweep("a.sqlite", {"--resume"}).code, ExitCode::violation);
 }
 
@@ -92,13 +93,11 @@ TEST_F(Campaigns, WhatIsMissingIsDoneOnResume) {
 TEST_F(Campaigns, AResumedSweepTellsOfItsOwnSpeedAndOfAllSeeds) {
   sweep("a.sqlite");
   const Ran again = sweep("a.sqlite", {"--resume", "-v"});
-  EXPECT_THAT(again.out, HasSubstr("seeds 1-60, "));
+  EXPECT_THAT(again.out, HasSubstr(", seeds 1-60\n"));
   EXPECT_THAT(again.out, HasSubstr(" 0 runs/s; 60 ran earlier"));
   const Ran part = sweep("a.sqlite", {"--resume", "--runs", "64", "--shard", "2/2", "-v"});
-  EXPECT_THAT(first_line(part.out), HasSubstr("of 62 runs"));
-  EXPECT_THAT(part.out, HasSubstr("seeds 1-64, "));
-  EXPECT_EQ(substrings_between(part.out, "\nScenario", "\n"),
-            substrings_between(again.out, "\nScenario", "\n"))
+  EXPECT_THAT(part.out, HasSubstr("62 runs, seeds 1-64\n"));
+  EXPECT_THAT(part.out, testing::Not(HasSubstr("shard")))
       << "the totals are not those of one shard";
 }
 
@@ -125,15 +124,15 @@ TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
   }
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
   EXPECT_EQ(told.code, ExitCode::diverged);
-  EXPECT_THAT(told.out, HasSubstr("warning: 1 run gave up; seed 3: gave up after 7 events"));
-  EXPECT_THAT(told.out, HasSubstr("warning: 1 run diverged; seed 4: the clocks differ"));
+  EXPECT_THAT(told.out, HasSubstr("1 run gave up; seed 3: gave up after 7 events"));
+  EXPECT_THAT(told.out, HasSubstr("1 run diverged; seed 4: the clocks differ"));
   EXPECT_THAT(shown("a.sqlite"), HasSubstr("\"given_up\": 1"));
 }
 
 TEST_F(Campaigns, DamageFailsAlthoughTheLockNeverPromisedOtherwise) {
   sweep("a.sqlite");
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
-  expect_cli_golden("campaign/properties", paragraphs_in(told.out).at(1));
+  expect_cli_golden("campaign/properties", paragraphs_in(told.out).front());
 }
 
 TEST(CampaignDrawSettings, AreReadBackAsTheyWereWritten) {
@@ -184,13 +183,13 @@ TEST_F(Campaigns, EachFailureCanBeRunAgain) {
   sweep("a.sqlite");
   const Ran ran = lockstep_with({"campaign", path("a.sqlite"), "-o", path("failures")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("belief-exclusion"));
+  EXPECT_THAT(ran.out, HasSubstr("two holders in "));
   const std::vector<std::string> files = names("failures");
   const std::string page = content(path("failures/index.html"));
-  EXPECT_THAT(files, testing::IsSupersetOf({"failure.1.toml", "failure.1.html", "index.html"}));
+  EXPECT_THAT(files, testing::IsSupersetOf({"failure.1.toml", "finding.pause.html", "index.html"}));
   for (const std::string& file : files) {
-    if (!file.ends_with(".toml") || file == "base.toml") continue;
-    EXPECT_THAT(page, HasSubstr("href=\"" + file + "\""));
+    if (!file.ends_with(".toml")) continue;
+    EXPECT_EQ(page.find(file) != std::string::npos, file.starts_with("finding.")) << file;
     EXPECT_EQ(lockstep_with({"run", path("failures/" + file), "--expect", "violation"}).code,
               ExitCode::met)
         << file;
@@ -212,7 +211,6 @@ TEST_F(Campaigns, SLOW_FailuresAreShrunkOnceAndMergedWithTheirFiles) {
   EXPECT_EQ(first.code, ExitCode::violation) << first.err;
   const std::size_t failures = count_of(shown("a.sqlite"), "\"pattern\"");
   EXPECT_EQ(count_of(first.err, "shrunk to "), failures);
-  EXPECT_EQ(count_of(first.out, "    shrunk to "), failures) << first.out;
   EXPECT_EQ(count_of(shown("a.sqlite"), "\"minimal\": true"), failures);
   EXPECT_EQ(lockstep_with({"campaign", path("a.sqlite"), "--shrink"}).err, "");
   lockstep_with({"campaign", path("b.sqlite"), "--shrink"});
@@ -225,7 +223,7 @@ TEST_F(Campaigns, SLOW_FailuresAreShrunkOnceAndMergedWithTheirFiles) {
   EXPECT_EQ(lockstep_with({"campaign", path("a-first.sqlite"), "--shrink"}).err, "");
   lockstep_with({"campaign", path("a-first.sqlite"), "-o", path("small")});
   for (const std::string& file : names("small")) {
-    if (!file.ends_with(".toml") || file == "base.toml") continue;
+    if (!file.ends_with(".toml")) continue;
     EXPECT_EQ(lockstep_with({"run", path("small/" + file), "--expect", "violation"}).code,
               ExitCode::met)
         << file;

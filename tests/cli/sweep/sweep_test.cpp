@@ -1,5 +1,4 @@
-#include "cli/sweep/progress.hpp"
-#include "cli/sweep/verdict.hpp"
+#include "engine/sweep/progress_line.hpp"
 #include "tests/cli/ctrl_c.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -64,48 +63,12 @@ TEST_F(Sweep, TheFirstViolationIsKept) {
       lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "30", "--faults",
                      "pause", "--expect", "violation", "-o", path("found")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
-  EXPECT_THAT(names("found"),
-              testing::IsSupersetOf({"scenario.toml", "sweep.json", "failure.1.html"}));
+  EXPECT_THAT(names("found"), testing::IsSupersetOf({"scenario.toml", "sweep.json",
+                                                     "failure.1.toml", "finding.pause.html"}));
   const std::string page = content(path("found/index.html"));
-  EXPECT_THAT(page, testing::HasSubstr("href=\"failure.1.html\""));
-  EXPECT_THAT(page, testing::HasSubstr("<code class=\"small\">belief-exclusion</code>"));
-  EXPECT_EQ(lockstep_with({"replay", path("found")}).code, ExitCode::met);
-}
-
-/// The words of the first command of that verb in a page, each a word of a shell.
-std::vector<std::string> command_in(const std::string& page, const std::string& verb) {
-  const std::size_t from = page.find("lockstep " + verb);
-  std::istringstream text(page.substr(from, page.find('<', from) - from));
-  std::vector<std::string> words;
-  for (std::string word; text >> word;) words.push_back(word);
-  return words;
-}
-
-TEST_F(Sweep, SLOW_ItsPageHasCommandsThatMakeThePagesThatItNames) {
-  const std::string folder = path("found");
-  const auto sweep = [&] {
-    return lockstep_with({"sweep", "redis-setpx", "--duration", "60s", "--runs", "30", "--faults",
-                          "pause", "--expect", "violation", "-o", folder});
-  };
-  ASSERT_EQ(sweep().code, ExitCode::met);
-  const std::string page = content(folder + "/index.html");
-  for (const std::string verb : {"odds", "envelope"}) {
-    std::vector<std::string> words = command_in(page, verb);
-    ASSERT_GT(words.size(), 4u) << verb;
-    words.erase(words.begin());
-    for (std::string& word : words) {  // files are named as from the page's folder
-      if (word.ends_with(".toml") || word.ends_with("." + verb)) word = folder + "/" + word;
-    }
-    words.insert(words.end(), verb == "odds" ? std::initializer_list<std::string>{"--futures", "4"}
-                                             : std::initializer_list<std::string>{"--columns", "2",
-                                                                                  "--runs", "2"});
-    const Ran ran = lockstep_with(words);
-    EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-    const std::string made = "failure.1." + verb + "/" + verb + ".html";
-    EXPECT_THAT(page, testing::HasSubstr("<code>" + made + "</code>"));
-    EXPECT_NE(content(folder + "/" + made), "");
-  }
-  EXPECT_EQ(sweep().code, ExitCode::met) << "what the commands made is replaced with the rest";
+  EXPECT_THAT(page, testing::HasSubstr("href=\"finding.pause.html\""));
+  EXPECT_THAT(page, testing::HasSubstr("<code>belief-exclusion</code>"));
+  EXPECT_THAT(lockstep_with({"replay", path("found")}).out, testing::StartsWith("reproduced"));
 }
 
 TEST_F(Sweep, ALockThatCanGuardItsDataIsToldSoWhereUpdatesAreLost) {
@@ -131,8 +94,7 @@ TEST_F(Sweep, CtrlCKeepsAndPrintsWhatWasFound) {
                                  "--json", "-o", path("kept"), "--junit", path("junit.xml")},
                                 terminal);
   EXPECT_EQ(code, ExitCode::interrupted);
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("failures=\"0\" skipped=\"1"));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("inconclusive: interrupted after "));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("<error message=\"interrupted after "));
   EXPECT_THAT(out.str(), HasSubstr("\"interrupted\": true"));
   EXPECT_THAT(content(path("kept/sweep.json")), HasSubstr("\"interrupted\": true"));
 }
@@ -162,22 +124,10 @@ TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
   const Ran safe = brief("safe");
   EXPECT_EQ(safe.code, ExitCode::undecided);
   expect_cli_golden("sweep/no_fault_in_hold", mask_numbers(safe.out));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("skipped=\"4\" errors=\"8\""));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("skipped=\"0\" errors=\"1\""));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("no fault occurred while the lock"));
   EXPECT_EQ(brief("violation").code, ExitCode::undecided);
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"1\" failures=\"0\" skipped=\"1\""));
-}
-
-TEST(SweepVerdict, ALockThatNobodyEverHeldIsNoPass) {
-  FinishedSweep sweep;
-  sweep.result.runs = 5;
-  sweep.result.properties = {{"belief-exclusion", {.holds = 5, .claimed = true}}};
-  EXPECT_EQ(code_of(sweep, false), ExitCode::undecided);
-  EXPECT_EQ(suite_of(sweep, false, {}).cases.front().remark,
-            "no client acquired the lock, so nothing was tested");
-  sweep.result.holds = 1;
-  EXPECT_EQ(code_of(sweep, false), ExitCode::met);
-  EXPECT_FALSE(suite_of(sweep, false, {}).cases.front().undecided);
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("<error message=\"no fault occurred"));
 }
 
 TEST_F(Sweep, AShardWithoutSeedsIsNoErrorAndTellsSo) {
@@ -255,7 +205,7 @@ TEST(ProgressLine, TellsRunsSpeedViolationsStatesAndWhatIsLeft) {
   so_far.states = 24'137;
   so_far.properties = {{"belief-exclusion", {}}};
   so_far.properties.front().second.violated = 31;
-  EXPECT_EQ(Progress::line(so_far, {.runs = 5200, .before = 200, .budget = {}}, 2s),
+  EXPECT_EQ(progress_line(so_far, {.runs = 5200, .before = 200, .budget = {}}, 2s),
             "1,200 of 5,200 runs, 500 runs/s, 60 min 0 s simulated, belief-exclusion 31, "
             "24,137 states, 8 s left");
 }

@@ -16,4 +16,4 @@ parallel "$lockstep" sweep ./sentinel_worker.py --service redis-sentinel --runs 
 "$lockstep" campaign all.sqlite -o failures || [[ $? == 1 ]]
 "$lockstep" run failures/failure.1.toml -o again | tee said || [[ $? == 1 ]]
 grep -q "two clients thought they held the lock" said
-"$lockstep" replay again
+"$lockstep" replay again || [[ $? == 1 ]]

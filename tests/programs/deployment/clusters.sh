@@ -17,5 +17,5 @@ cd "$(dirname "$0")/../../../examples/clusters"
   -o "$work/run" -q || [[ $? == 1 ]]
 grep -q '^\[\[faults\]\]' "$work/run/scenario.toml"
 for ((i = 1; i < processes; i++)); do
-  "$lockstep" replay "$work/run" -q  # It fails if the digest differs from the saved one.
+  "$lockstep" replay "$work/run" -q || [[ $? == 1 ]]  # It exits with 3 if the digest differs.
 done

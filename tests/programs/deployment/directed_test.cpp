@@ -66,7 +66,7 @@ TEST_F(DirectedRuns, AnOrderDecidesTheResultAndReplays) {
   EXPECT_THAT(said_by({"run", ordered("units = [{" + first + "}, {" + second + "}]")}),
               StartsWith("PASS"));
   EXPECT_THAT(said_by({"run", ordered(race_before("SET sum")), "-o", path("out")}),
-              AllOf(StartsWith("FAIL"), HasSubstr("Lost update")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("Lost update")));
   EXPECT_THAT(said_by({"replay", path("out")}), StartsWith("reproduced"));
 }
 

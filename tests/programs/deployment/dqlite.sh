@@ -42,4 +42,4 @@ END
 
 "$lockstep" run scenario.toml -o run
 grep -q kept run/node.app-1.log
-"$lockstep" replay run -q  # It fails if the digest differs from the saved one.
+"$lockstep" replay run -q || [[ $? == 1 ]]  # It exits with 3 if the digest differs.

@@ -73,7 +73,7 @@ TEST_F(StatusEvidence, DamageThatAppearsDuringSettleIsFound) {
   EXPECT_THAT(
       said_by({"run", app(late, "concurrency = 1\nrequests = 3\n" +
                                     invariant("LRANGE sent 0 -1", "each = \"at most once\""))}),
-      StartsWith("FAIL"));
+      testing::ContainsRegex("^(BUG|RISK) "));
 }
 
 TEST_F(StatusEvidence, SLOW_WorkThatIsStillQueuedIsNoDamage) {

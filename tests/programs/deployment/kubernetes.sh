@@ -23,7 +23,7 @@ if [[ $check == digest ]]; then
   grep -q '"holds"' run/node.client-*.log
   for ((i = 2; i <= 10; i++)); do
     ((i < 10)) || LOCKSTEP_CACHE=$work/other  # The last process prepares the servers again.
-    "$lockstep" replay run -q  # It fails if the digest differs from the saved one.
+    "$lockstep" replay run -q || [[ $? == 1 ]]  # It exits with 3 if the digest differs.
   done
 else
   # client-go issues no fencing tokens, so a leader that is paused beyond its lease is a risk.

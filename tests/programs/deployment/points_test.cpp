@@ -139,7 +139,7 @@ def handle(n):
   const std::string app =
       deploy(with_schema, code, posts + "[[invariant]]\nsql = \"SELECT min(n) = max(n) FROM t\"\n");
   EXPECT_THAT(said_by({"run", app, "-d", "8s", "--set", "env=STATUS=500"}),
-              AllOf(StartsWith("FAIL"), HasSubstr("database deadlock")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("database deadlock")));
   EXPECT_THAT(said_by({"run", app, "-d", "8s", "--set", "env=STATUS=409"}), StartsWith("PASS"));
 }
 

@@ -102,7 +102,8 @@ TEST_F(Deployments, AFaultOfAProgramWithoutLocksIsNotCalledUseless) {
 TEST_F(Deployments, SLOW_TheFixedProgramPassesTheSavedRun) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   said_by({"test", app, "--runs", "1", "-o", path("out")});
-  EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("FAIL"));
+  EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}),
+              testing::ContainsRegex("^(BUG|RISK) "));
   deploy(redis, server_with("def handle(n): locked(add)"), counted);
   EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("PASS"));
 }
@@ -169,7 +170,7 @@ TEST_F(Deployments, SLOW_AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
   const std::string invariant = "[[invariant]]\nredis = \"GET ok\"\n";
   EXPECT_THAT(said_by({"run", deploy(redis, code, invariant)}), StartsWith("PASS"));
   EXPECT_THAT(said_by({"run", deploy(redis, code, invariant + "every = \"200ms\"\n")}),
-              StartsWith("FAIL"));
+              testing::ContainsRegex("^(BUG|RISK) "));
 }
 
 TEST_F(Deployments, SLOW_AFaultMayHitTheOnlyRequestThatCanSucceed) {
@@ -214,7 +215,7 @@ TEST_F(Deployments, SLOW_ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone
   const nlohmann::json campaign = run_json({"campaign", path("a.sqlite"), "-o", path("out")});
   EXPECT_EQ(campaign.at("runs"), 2);
   EXPECT_EQ(campaign.at("failures").at(0).at("property"), "invariants");
-  EXPECT_THAT(content(path("out/base.toml")), HasSubstr("all are counted"));
+  EXPECT_THAT(content(path("out/failure.1.toml")), HasSubstr("all are counted"));
 }
 
 TEST_F(Deployments, SLOW_LogPatternsGiveTheHoldsOfAnEncryptedConnection) {

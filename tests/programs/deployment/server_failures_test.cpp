@@ -37,7 +37,7 @@ class ServerFailures : public Deployments {
 
 TEST_F(ServerFailures, AnAbortAfterARestartFailsAlthoughTheNextStartSucceeds) {
   EXPECT_THAT(after_crash("if restarted: os.remove(mark); os.abort()"),
-              AllOf(StartsWith("FAIL"), HasSubstr("db-1 aborted")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("db-1 aborted")));
 }
 
 TEST_F(ServerFailures, SLOW_OneExitWithAnErrorIsNoFailure) {
@@ -47,7 +47,7 @@ TEST_F(ServerFailures, SLOW_OneExitWithAnErrorIsNoFailure) {
 
 TEST_F(ServerFailures, SLOW_AServerThatNeverStartsAgainFails) {
   EXPECT_THAT(after_crash("if restarted: sys.exit('the journal is empty')"),
-              AllOf(StartsWith("FAIL"), HasSubstr("could not start again"),
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("could not start again"),
                     HasSubstr("the journal is empty")));
 }
 
@@ -57,12 +57,13 @@ wire = socket.socket(type=socket.SOCK_DGRAM)
 wire.bind(("", 7000))
 if restarted: wire.sendto(b"retry", ("db-2", 7000))
 while True: wire.sendto(*wire.recvfrom(99)))"),
-              AllOf(StartsWith("FAIL"), HasSubstr("messages with db-2")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("messages with db-2")));
 }
 
 TEST_F(ServerFailures, TheHoldsThatServersReportAreChecked) {
   EXPECT_THAT(after_crash(R"(print('{"holds": "compaction"}', flush=True))"),
-              AllOf(StartsWith("FAIL"), HasSubstr("two clients thought they held the lock")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "),
+                    HasSubstr("two clients thought they held the lock")));
 }
 
 TEST_F(ServerFailures, ATokenThatTwoClientsGetFailsWithoutALogOfTheService) {
@@ -71,7 +72,7 @@ TEST_F(ServerFailures, ATokenThatTwoClientsGetFailsWithoutALogOfTheService) {
 echo '{"holds": "job", "token": 1}'; sleep 0.5; echo '{"releases": "job"}'
 )");
   EXPECT_THAT(said_by({"run", script, "-c", "2", "--service", "none"}),
-              AllOf(StartsWith("FAIL"), HasSubstr("token")));
+              AllOf(testing::ContainsRegex("^(BUG|RISK) "), HasSubstr("token")));
 }
 
 }  // namespace

@@ -33,4 +33,4 @@ command = "bash -c 'exec 3<>/dev/tcp/zk/2181; echo srvr >&3; grep standalone <&3
 END
 "$lockstep" run lockstep.toml -o ../out | tee ../said
 grep -q "job on db-1 (GET_LOCK)" ../said
-"$lockstep" replay ../out
+"$lockstep" replay ../out || [[ $? == 1 ]]

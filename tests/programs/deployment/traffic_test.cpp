@@ -109,7 +109,7 @@ TEST_F(Traffic, SLOW_IdsFromASmallPoolMakeRequestsCollide) {
   };
   EXPECT_THAT(result_with("post = \"/{n}\"\n"), StartsWith("PASS"));
   EXPECT_THAT(result_with("post = \"/{id}\"\nids = [\"ann\", \"bob\"]\n"),
-              testing::ContainsRegex("^FAIL.*(ann|bob) occurs"));
+              testing::ContainsRegex("^(BUG|RISK).*(ann|bob) occurs"));
 }
 
 TEST_F(Traffic, SLOW_ARetriedRequestChargesTwiceUnlessItsKeyReachesTheProvider) {
@@ -141,7 +141,8 @@ TEST_F(Traffic, SLOW_AStubAnswersAsConfiguredAndCountsOnlyCallsThatSucceeded) {
   EXPECT_THAT(result_with(R"({ post = "/charges", status = 201, body = "ch_{n}" })", "1"),
               StartsWith("PASS"));
   EXPECT_THAT(result_with(R"({ post = "/*", status = 402 })", "0"), StartsWith("PASS"));
-  EXPECT_THAT(result_with(R"({ post = "/*", status = 402 })", "1"), StartsWith("FAIL"));
+  EXPECT_THAT(result_with(R"({ post = "/*", status = 402 })", "1"),
+              testing::ContainsRegex("^(BUG|RISK) "));
 }
 
 TEST_F(Traffic, SLOW_NoFileOrOutputHasASecretAndTheSavedRunStillRepeats) {

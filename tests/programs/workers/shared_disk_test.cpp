@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "findings/diagnosis/diagnosis.hpp"
-#include "reports/text/text.hpp"
+#include "findings/run_facts.hpp"
 #include "tests/programs/workers/workers.hpp"
 
 namespace lockstep {
@@ -74,8 +74,7 @@ echo '{"holds": "job"}'
 sleep 1
 echo '{"releases": "job"}')");
   EXPECT_THAT(outcome.record.events->failed_disk_calls, testing::IsEmpty());
-  EXPECT_THAT(reports::tell(outcome, {.detail = reports::Detail::brief}, {}),
-              testing::ContainsRegex("Not tested +a disk-error"));
+  EXPECT_THAT(untested_by(outcome), testing::Contains("a disk-error that no call got"));
 }
 
 TEST_F(SharedDiskErrors, AnIgnoredFailureOfAWriteIsTheCauseOfTwoHolders) {

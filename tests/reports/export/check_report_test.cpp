@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "reports/assess/test_renderers.hpp"
+
 namespace lockstep::reports {
 namespace {
 
@@ -65,18 +67,12 @@ TEST(CheckReport, WhyACheckIsUndecidedIsTold) {
               testing::HasSubstr("| UNKNOWN | open | interrupted after 3 runs |"));
 }
 
-TEST(CheckReport, ARunThatCantBeRepeatedOrGaveUpIsNoPass) {
-  Outcome outcome;
-  outcome.verdicts.emplace_back();
-  outcome.verdicts.back().property = "belief-exclusion";
-  outcome.verdicts.back().status = Status::holds;
-  outcome.diverged = "another event";
-  EXPECT_THAT(junit_xml(suite_of(outcome)),
-              testing::HasSubstr("tests=\"2\" failures=\"1\" skipped=\"1\""));
-  outcome.diverged.clear();
-  outcome.gave_up = "gave up after 5 events";
-  EXPECT_THAT(junit_xml(suite_of(outcome)),
-              testing::HasSubstr("tests=\"1\" failures=\"0\" skipped=\"1\""));
+TEST(CheckReport, AGapThatForbidsAPassIsAnError) {
+  const TestReport report{.subject = "lock",
+                          .gaps = {{GapKind::not_repeatable, "two runs differ"}}};
+  EXPECT_THAT(junit_xml(test_suite(report)),
+              testing::AllOf(testing::HasSubstr(R"(failures="0" skipped="0" errors="1")"),
+                             testing::HasSubstr("two runs differ")));
 }
 
 TEST(CheckReport, AnnotationsAreEscaped) {

@@ -13,6 +13,7 @@
 #include "reports/export/graphviz.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/extract.hpp"
+#include "tests/reports/run_result.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
@@ -22,7 +23,7 @@ using nlohmann::json;
 using testing::HasSubstr;
 
 std::string told(std::string_view name, const Outcome& outcome) {
-  return find_report(name)->write(outcome);
+  return written(*find_report(name), outcome, result_for(outcome));
 }
 
 std::vector<json> of_phase(const json& trace, const std::string& phase) {
@@ -128,35 +129,27 @@ TEST(ShiViz, HostileNamesStayInTheirPlaces) {
   obeys_the_laws_of_vector_clocks(told("shiviz", hostile_outcome()));
 }
 
-TEST(Sarif, HasARuleForEachPropertyAndNoResultForAPass) {
-  const Outcome outcome = story_outcome();
-  const json log = json::parse(told("sarif", outcome));
+TEST(Sarif, HasAResultForAFindingAndNoneForAPass) {
+  const json log = json::parse(told("sarif", story_outcome()));
   EXPECT_EQ(log["version"], "2.1.0");
   const json& run = log["runs"][0];
-  std::size_t results = 0;
-  for (std::size_t i = 0; i < outcome.verdicts.size(); ++i) {
-    const Verdict& verdict = outcome.verdicts[i];
-    EXPECT_EQ(run["tool"]["driver"]["rules"][i]["id"], verdict.property);
-    if (verdict.status == Status::holds) continue;
-    const json& result = run["results"].at(results++);
-    EXPECT_EQ(result["ruleId"], verdict.property);
-    EXPECT_EQ(result["ruleIndex"], i);
-    const bool failed = verdict.status == Status::violated;
-    EXPECT_EQ(result["kind"], failed ? "fail" : "open");
-    EXPECT_EQ(result["level"], failed ? "error" : "none");
-  }
-  EXPECT_EQ(run["results"].size(), results);
-  const json& flow = run["results"][0]["codeFlows"][0]["threadFlows"][0]["locations"];
+  EXPECT_EQ(run["tool"]["driver"]["rules"].size(), 2U);
+  ASSERT_EQ(run["results"].size(), 1U);
+  const json& result = run["results"][0];
+  EXPECT_EQ(result["ruleId"], "risk/pause");
+  EXPECT_EQ(result["level"], "error");
+  const json& flow = result["codeFlows"][0]["threadFlows"][0]["locations"];
   EXPECT_THAT(flow.dump(), HasSubstr("10.102 s client-1: is paused for 12.4 s"));
 }
 
-TEST(Sarif, WhatWasNotPromisedIsANoteAndNoFailureForJUnit) {
-  Outcome outcome = story_outcome();
-  for (Verdict& verdict : outcome.verdicts) verdict.claimed = false;
-  const json log = json::parse(told("sarif", outcome));
+TEST(Sarif, ANoteIsNoErrorAndNoFailureForJUnit) {
+  const Outcome outcome = story_outcome();
+  TestReport result = result_for(outcome);
+  EXPECT_THAT(written(*find_report("junit"), outcome, result), HasSubstr("failures=\"1\""));
+  result.findings.front().kind = FindingKind::note;
+  const json log = json::parse(written(*find_report("sarif"), outcome, result));
   EXPECT_EQ(log["runs"][0]["results"][0]["level"], "note");
-  EXPECT_THAT(told("junit", outcome), HasSubstr("failures=\"0\""));
-  EXPECT_THAT(told("junit", story_outcome()), HasSubstr("failures=\"2\""));
+  EXPECT_THAT(written(*find_report("junit"), outcome, result), HasSubstr("failures=\"0\""));
 }
 
 TEST(Edn, IsReadBackAsTheSameHistory) {
@@ -207,10 +200,9 @@ TEST(Graphviz, HostileNamesStayInTheirQuotes) {
 
 TEST(Markdown, HostileNamesMeanNothing) {
   const std::string text = told("markdown", hostile_outcome());
-  const std::string before_code = text.substr(0, text.find("<details>"));
-  EXPECT_THAT(before_code, HasSubstr("\\</script\\>"));
-  EXPECT_EQ(count_of(before_code, "\\<"), count_of(before_code, "<"));
-  EXPECT_THAT(told("markdown", story_outcome()), HasSubstr("| FAIL | belief-exclusion |"));
+  EXPECT_THAT(text, HasSubstr("\\</script\\>"));
+  EXPECT_EQ(count_of(text, "\\<"), count_of(text, "<"));
+  EXPECT_THAT(told("markdown", story_outcome()), HasSubstr("| FAIL | risk/pause |"));
 }
 
 TEST(OtherTools, AreListedOnTheirPage) {

@@ -9,6 +9,7 @@
 
 #include "findings/diagnosis/blame.hpp"
 #include "findings/diagnosis/severity.hpp"
+#include "tests/reports/run_result.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
@@ -86,7 +87,7 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
                               .prevented = violated_by(outcome),
                               .left_out = fault_label(outcome, outcome.record.faults[0]),
                               .left_out_fault = 0}};
-  const json document = json::parse(outcome_json(outcome, 12ms));
+  const json document = json::parse(outcome_json(outcome, result_for(outcome), 12ms));
   std::vector<std::string> differences;
   compare(root, root, document, "", differences);
   EXPECT_THAT(differences, testing::IsEmpty());
@@ -101,7 +102,8 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
 }
 
 TEST(OutcomeJson, SaysWhatHappened) {
-  const json document = json::parse(outcome_json(story_outcome(), 12345us));
+  const json document =
+      json::parse(outcome_json(story_outcome(), result_for(story_outcome()), 12345us));
   EXPECT_EQ(document["schema_version"], 1);
   EXPECT_EQ(document["digest"], "0123456789abcdef");
   EXPECT_EQ(document["verdicts"][0]["property"], "belief-exclusion");
@@ -115,20 +117,21 @@ TEST(OutcomeJson, SaysWhatHappened) {
 }
 
 TEST(OutcomeJson, WithoutAMeasurementThereIsNoWallTime) {
-  const json document = json::parse(outcome_json(story_outcome(), std::nullopt));
+  const json document =
+      json::parse(outcome_json(story_outcome(), result_for(story_outcome()), std::nullopt));
   EXPECT_EQ(document["stats"]["wall_ms"], nullptr);
 }
 
 TEST(OutcomeJson, ABeliefThatNeverEndedHasNoEnd) {
   Outcome outcome = story_outcome();
   outcome.record.beliefs[1].to = never;
-  const json document = json::parse(outcome_json(outcome, std::nullopt));
+  const json document = json::parse(outcome_json(outcome, result_for(outcome), std::nullopt));
   EXPECT_EQ(document["record"]["beliefs"][1]["to_ns"], nullptr);
 }
 
 TEST(OutcomeJson, HostileNamesComeBackAsTheyWere) {
   const Outcome outcome = hostile_outcome();
-  const json document = json::parse(outcome_json(outcome, std::nullopt));
+  const json document = json::parse(outcome_json(outcome, result_for(outcome), std::nullopt));
   std::string expected = outcome.scenario.lock;
   expected.replace(expected.find('\xff'), 1, "\xEF\xBF\xBD");
   EXPECT_EQ(document["scenario"]["lock"], expected);
@@ -138,7 +141,7 @@ TEST(OutcomeJson, HostileNamesComeBackAsTheyWere) {
 TEST(OutcomeJson, LargeSeedsKeepTheirDigits) {
   Outcome outcome = story_outcome();
   outcome.scenario.seed = 18446744073709551615u;
-  const json document = json::parse(outcome_json(outcome, std::nullopt));
+  const json document = json::parse(outcome_json(outcome, result_for(outcome), std::nullopt));
   EXPECT_EQ(document["scenario"]["seed"], "18446744073709551615");
 }
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "reports/html/campaign_page.hpp"
+#include "reports/assess/test_renderers.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/libraries_page.hpp"
 #include "reports/html/matrix_page.hpp"
@@ -18,34 +18,17 @@
 namespace lockstep::reports {
 namespace {
 
-std::string sample_campaign_page(const std::string& s) {
-  CampaignPage page;
-  page.sweep = {
-      .what = s,
-      .first_seed = 1,
-      .last_seed = 20,
-      .runs = 20,
-      .overlapping_runs = 15,
-      .with_faults = true,
-      .gaps = {s},
-      .properties = {
-          {.property = s, .violated = 3, .first_seed = 7, .odds = s},
-          {.property = "no-lost-update", .claimed = false, .violated = 1},
-          {.property = "service-exclusion", .holds = 20},
-          {.property = "token-order", .unknown = 20, .not_tested = 20, .why_not_tested = s}}};
-  page.drawn = s;
-  page.failures = {
-      {.property = s,
-       .runs = 3,
-       .timeline = s,
-       .scenario = s,
-       .commands = {{s, s, s}},
-       .diagnosis =
-           Diagnosis{.title = s, .result = s, .cause = s, .fix = {.text = s, .command = s}}},
-      {.error = s, .runs = 1},
-      {.property = "no-lost-update", .promised = false, .runs = 1}};
-  page.sweep.subject = s;
-  return campaign_page(page);
+std::string sample_sweep_page(const std::string& s) {
+  const Finding finding{.id = "two-holders",
+                        .diagnosis = {.result = s, .cause = s, .fix = {.text = s, .command = s}}};
+  return test_page({.subject = s,
+                    .findings = {finding},
+                    .gaps = {{GapKind::not_tested, s}},
+                    .tested = {s},
+                    .runs = 20,
+                    .verb = "sweep",
+                    .checks = {{s, CheckResult::fail, true, s}, {s, CheckResult::not_tested}},
+                    .facts = {{"Rate", s}}});
 }
 
 std::string sample_matrix_page(const std::string& s) {
@@ -120,7 +103,7 @@ struct SamplePage {
   std::string (*render)(const std::string& sample);
 };
 constexpr SamplePage sample_pages[] = {
-    {"campaign", sample_campaign_page},   {"matrix", sample_matrix_page},
+    {"sweep", sample_sweep_page},         {"matrix", sample_matrix_page},
     {"libraries", sample_libraries_page}, {"odds", sample_odds_page},
     {"timeline", sample_timeline_page},   {"recording", sample_recording_page}};
 

@@ -1,5 +1,6 @@
 // An outcome told in sentences: the story in its order, and nothing passed over.
 #include "reports/text/text.hpp"
+#include "reports/assess/test_renderers.hpp"
 
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
@@ -9,6 +10,7 @@
 #include "formats/wording/plain.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/extract.hpp"
+#include "tests/reports/run_result.hpp"
 #include "tests/reports/story_fixture.hpp"
 #include "tests/support/golden.hpp"
 
@@ -30,16 +32,16 @@ void expect_in_order(const std::string& text, const std::vector<std::string>& pa
 }
 
 TEST(Text, TheStoryNamesPauseExpirySecondGrantAndStaleWriteInThatOrder) {
-  expect_golden("reports/text/pause", tell(story_outcome(), {}));
+  expect_golden("reports/text/pause", run_details(story_outcome()));
 }
 
 TEST(Text, ARefusedWriteIsNoLostUpdate) {
-  expect_golden("reports/text/fenced", tell(fenced_outcome(), {}));
+  expect_golden("reports/text/fenced", run_details(fenced_outcome()));
 }
 
 TEST(Text, BeliefServiceAndEffectAreToldApart) {
   expect_in_order(
-      tell(story_outcome(), {}),
+      run_details(story_outcome()),
       {"Clients' view", "FAIL     belief-exclusion", "Lock service", "PASS     service-exclusion",
        "Protected resource", "effect-exclusion", "Progress", "UNKNOWN  deadlock-freedom"});
 }
@@ -52,13 +54,13 @@ TEST(Text, AFigureIsNoPassEither) {
   figure.claimed = false;
   figure.explanation = "client-1 believed for 3 s after its lease had expired";
   outcome.verdicts = {figure};
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("INFO  loss-detection  client-1 believed for 3 s"));
+  EXPECT_THAT(run_details(outcome), HasSubstr("INFO  loss-detection  client-1 believed for 3 s"));
 }
 
 TEST(Text, UnknownIsNeverAPass) {
   Outcome outcome = story_outcome();
   for (Verdict& verdict : outcome.verdicts) verdict.status = Status::unknown;
-  expect_golden("reports/text/all_unknown", tell(outcome, {}));
+  expect_golden("reports/text/all_unknown", run_details(outcome));
 }
 
 TEST(Text, AFaultThatMetNoHoldTestedNothing) {
@@ -67,25 +69,25 @@ TEST(Text, AFaultThatMetNoHoldTestedNothing) {
   outcome.record.faults[0].from = ms(30000);
   outcome.record.faults[0].to = ms(31000);
   EXPECT_EQ(warnings(outcome).size(), warnings_before + 1);
-  EXPECT_THAT(tell(outcome, {}), ContainsRegex("warning: [^\n]*at 30.000 s"));
+  EXPECT_THAT(run_details(outcome), ContainsRegex("warning: [^\n]*at 30.000 s"));
 }
 
 TEST(Text, AFaultThatNeverStruckIsNamed) {
   Outcome outcome = story_outcome();
   outcome.record.faults.clear();
-  EXPECT_THAT(tell(outcome, {}),
+  EXPECT_THAT(run_details(outcome),
               HasSubstr("the fault pause was never injected: no client reached"));
 }
 
 TEST(Text, ARunWithoutAHoldSaysNothingAboutExclusion) {
   Outcome outcome;
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("no client ever held a lock"));
+  EXPECT_THAT(run_details(outcome), HasSubstr("no client ever held a lock"));
 }
 
 TEST(Text, ARunThatEndedEarlyIsNeverSilent) {
   Outcome outcome = story_outcome();
   outcome.failure = "assertion in redis-setpx";
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("Error   assertion in redis-setpx"));
+  EXPECT_THAT(run_details(outcome), HasSubstr("ended early (assertion in redis-setpx)"));
 }
 
 TEST(Text, AViolationWithoutTwoHoldsIsToldByItsWitness) {
@@ -97,7 +99,7 @@ TEST(Text, AViolationWithoutTwoHoldsIsToldByItsWitness) {
                        .witness = {{.at = ms(9000), .who = "client-2", .text = "waits"},
                                    {.at = ms(11000), .who = "client-2", .text = "still waits"}},
                        .at = ms(11000)}};
-  expect_in_order(tell(outcome, {}),
+  expect_in_order(run_details(outcome),
                   {"9.000 s  client-2", "11.000 s  client-2", "nobody acquires any more"});
 }
 
@@ -113,7 +115,7 @@ TEST(Text, AServerThatForgotTheGrantIsNamed) {
                          .witness = {},
                          .at = ms(19395)};
   outcome.kept_for = {"service-exclusion"};
-  expect_in_order(tell(outcome, {}),
+  expect_in_order(run_details(outcome),
                   {"Cause  redis-1 granted the lock to client-2", "19.395 s  redis-1"});
 }
 
@@ -125,8 +127,9 @@ TEST(Text, TheWriteThatOverwritesTheStaleOneBelongsToTheStory) {
   resource[2].access.version = 42;
   resource[3].access.version = 43;
   resource[3].at = ms(23000);
-  expect_in_order(tell(outcome, {}), {"22.503 s  client-1  writes counter = 42", "stale write\n",
-                                      "23.000 s  client-2  writes counter = 42", "1 update lost"});
+  expect_in_order(run_details(outcome),
+                  {"22.503 s  client-1  writes counter = 42", "stale write\n",
+                   "23.000 s  client-2  writes counter = 42", "1 update lost"});
 }
 
 TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
@@ -146,24 +149,28 @@ TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
 }
 
 TEST(Text, NothingInARunCanSteerTheTerminal) {
-  const std::string text = tell(hostile_outcome(), {});
+  const std::string text =
+      run_details(hostile_outcome()) + test_text(result_for(hostile_outcome()), {});
   EXPECT_EQ(count_of(text, "\x1b"), 0u);
   EXPECT_THAT(text, HasSubstr("\\x1b[2J"));
   EXPECT_THAT(text, HasSubstr("\xEF\xBF\xBD"));
 }
 
 TEST(Text, ColourAddsNothingButColour) {
-  std::string coloured = tell(story_outcome(), {.colour = true});
+  std::string coloured = test_text(result_for(story_outcome()), {.colour = true});
   EXPECT_THAT(coloured, HasSubstr("\x1b[1;31mFAIL"));
   for (std::size_t at; (at = coloured.find('\x1b')) != std::string::npos;) {
     coloured.erase(at, coloured.find('m', at) + 1 - at);
   }
-  EXPECT_EQ(coloured, tell(story_outcome(), {}));
+  EXPECT_EQ(coloured, test_text(result_for(story_outcome()), {}));
 }
 
 TEST(Report, TheSameOutcomeGivesTheSameBytes) {
   for (const Report& report : all_reports()) {
-    EXPECT_EQ(report.write(story_outcome()), report.write(story_outcome())) << report.name;
+    const auto bytes = [&] {
+      return written(report, story_outcome(), result_for(story_outcome()));
+    };
+    EXPECT_EQ(bytes(), bytes()) << report.name;
     EXPECT_EQ(find_report(report.name), &report);
   }
 }
