@@ -7,7 +7,6 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "core/resource_alias.hpp"
 #include "formats/syntax/toml.hpp"
 #include "harness/run.hpp"
 #include "playground/change.hpp"
@@ -58,7 +57,7 @@ std::optional<std::string> apply_changes(const std::vector<Change>& changes, Sce
 /// a challenge may make editable.
 std::string value_at(const Scenario& scenario, std::string_view path) {
   if (path == "lock") return scenario.lock;
-  if (path == "resource") return std::string(alias_of(scenario.resource));
+  if (path == "resource") return std::string(name_of(scenario.resource));
   if (path == "clients") return std::to_string(scenario.clients);
   const std::size_t dot = path.find('.');
   const std::string_view name = path.substr(dot == std::string_view::npos ? 0 : dot + 1);

@@ -89,7 +89,7 @@ void write_faults(JsonWriter& json) {
   }
   json.end().key("resources").array();
   for (const ResourcePolicy policy : all_resource_policies) {
-    json.object().field("name", alias_of(policy)).field("meaning", meaning_of(policy)).end();
+    json.object().field("name", name_of(policy)).field("meaning", meaning_of(policy)).end();
   }
   json.end();
 }
@@ -130,7 +130,7 @@ void write_settings(JsonWriter& json, std::string_view name, const Settings& set
 
 void write_scenario_fields(JsonWriter& json, const Scenario& scenario) {
   json.key("scenario").object().field("lock", scenario.lock).field("workload", scenario.workload);
-  json.field("resource", alias_of(scenario.resource)).field("clients", scenario.clients);
+  json.field("resource", name_of(scenario.resource)).field("clients", scenario.clients);
   json.field("duration", in_ms(scenario.duration)).field("seed", std::to_string(scenario.seed));
   write_settings(json, "lock_settings", scenario.lock_settings);
   write_settings(json, "workload_settings", scenario.workload_settings);

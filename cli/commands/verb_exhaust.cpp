@@ -12,7 +12,6 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "core/fault_table.hpp"
-#include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/suggest.hpp"
@@ -107,7 +106,7 @@ std::string bound_of(const ExhaustOptions& options) {
   std::string text =
       field("Scenario",
             fmt::format("{}, {} workload, {} resource, {}, one-way latency of {} to {}", base.lock,
-                        base.workload, alias_of(base.resource), clients,
+                        base.workload, name_of(base.resource), clients,
                         to_text(base.network.latency_min), to_text(base.network.latency_max)));
   text += field("Checked", fmt::format("{}", fmt::join(options.properties, ", ")));
   text += field("Searched", fmt::format("up to {} in the schedule of seed {} only, injected just "

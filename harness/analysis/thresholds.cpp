@@ -7,7 +7,6 @@
 #include <iterator>
 
 #include "backends/backend.hpp"
-#include "core/resource_alias.hpp"
 #include "harness/contained.hpp"
 #include "harness/search/witness_pattern.hpp"
 #include "harness/shrink/shrinking.hpp"
@@ -188,7 +187,7 @@ void ask_resource(const Scenario& scenario, const std::string& property,
                          : policy == ResourcePolicy::fence_all  ? "fencing tokens"
                                                                 : "versions";
     found.push_back({harm, "resource", "is", value,
-                     fmt::format("the resource checks {} ({})", checks, alias_of(policy))});
+                     fmt::format("the resource checks {} ({})", checks, name_of(policy))});
     if (policy != ResourcePolicy::compare_version) return;
   }
 }

@@ -1,4 +1,6 @@
 // Every command accepts and prints the names of `lockstep list faults`, and no other spellings.
+#include <nlohmann/json.hpp>
+
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

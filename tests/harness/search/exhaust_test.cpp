@@ -50,7 +50,7 @@ Scenario paused(Scenario scenario, WorldTime at, const std::string& node) {
 TEST(Exhaust, LeavesASemaphoreOnePermitLessThanClients) {
   ExhaustOptions options = small("sem-permit-expirable");
   EXPECT_EQ(options.base.lock_settings.number("permits"), 1);
-  options.kinds = {"pause"};
+  options.kinds = {"pause", "server-pause"};
   EXPECT_TRUE(exhaust(options).violation);
   Scenario kept;
   kept.lock = "sem-permit-expirable";
@@ -64,7 +64,7 @@ TEST(Exhaust, RunsAsManyPlacementsAsThereAre) {
   ExhaustOptions options = small("redis-fence-atomic", ResourcePolicy::fence_all);
   options.base.workload_settings.put("operations", std::int64_t{1});
   options.faults = 2;
-  options.kinds = {"pause"};
+  options.kinds = {"pause", "server-pause"};
   const ExhaustResult result = exhaust(options);
   EXPECT_FALSE(result.violation);
   const auto first = instants(options.base);
@@ -81,7 +81,7 @@ TEST(Exhaust, RunsAsManyPlacementsAsThereAre) {
 
 TEST(Exhaust, NoPauseAtAnyOtherInstantBreaksWhatItFoundToHold) {
   ExhaustOptions options = small("redis-fence-atomic", ResourcePolicy::fence_all);
-  options.kinds = {"pause"};
+  options.kinds = {"pause", "server-pause"};
   options.properties = {"effect-exclusion", "no-lost-update"};
   ASSERT_FALSE(exhaust(options).violation);
   const WorldTime end = run(options.base).record.ended_at;
@@ -100,7 +100,7 @@ TEST(Exhaust, NoPauseAtAnyOtherInstantBreaksWhatItFoundToHold) {
 TEST(Exhaust, EndsAtTheSameViolationWhateverTheNumberOfWorkers) {
   ExhaustOptions options = small("redis-fence-clock", ResourcePolicy::fence_all);
   options.faults = 2;
-  options.kinds = {"pause", "late"};
+  options.kinds = {"pause", "server-pause", "delayed-write", "late-release", "late-reply"};
   options.workers = 1;
   const ExhaustResult one = exhaust(options);
   ASSERT_TRUE(one.violation);
@@ -114,7 +114,7 @@ TEST(Exhaust, EndsAtTheSameViolationWhateverTheNumberOfWorkers) {
 TEST(Exhaust, AViolationHasAsFewFaultsAsThereCanBe) {
   ExhaustOptions options = small("redis-setpx");
   options.faults = 3;
-  options.kinds = {"pause"};
+  options.kinds = {"pause", "server-pause"};
   const ExhaustResult result = exhaust(options);
   ASSERT_TRUE(result.violation);
   EXPECT_EQ(result.violation->faults.size(), 1u);
@@ -128,7 +128,7 @@ TEST(Exhaust, AViolationHasAsFewFaultsAsThereCanBe) {
 
 TEST(Exhaust, FindsThatALockWithoutALeaseDiesWithItsHolder) {
   ExhaustOptions options = small("redis-setnx");
-  options.kinds = {"crash"};
+  options.kinds = {"client-crash"};
   const ExhaustResult result = exhaust(options);
   ASSERT_TRUE(result.violation);
   EXPECT_EQ(result.property, "deadlock-freedom");
