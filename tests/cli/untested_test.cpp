@@ -20,7 +20,7 @@ TEST_F(Untested, ARunThatWasCutShortDoesNotSayThatNothingIsLost) {
 TEST_F(Untested, ASweepReportsRunsThatGaveUpInsteadOfARate) {
   const Ran some = lockstep_with(
       {"sweep", "etcd-mutex", "--faults", "pause", "--runs", "30", "--max-events", "1200"});
-  EXPECT_THAT(some.out, testing::ContainsRegex("first at seed [0-9]+; [0-9]+ inconclusive"));
+  EXPECT_THAT(some.out, testing::ContainsRegex("of 30 runs \\([0-9]+ inconclusive"));
   const Ran all = lockstep_with(
       {"sweep", "redis-setpx", "--faults", "pause", "--runs", "10", "--max-events", "20", "-v"});
   EXPECT_THAT(all.out, HasSubstr("runs gave up"));
