@@ -109,11 +109,11 @@ lockstep_unity_group(reports export/outcome_json html/libraries_page html/preven
   html/picture/sentence html/picture/steps html/picture/transfer_values html/picture/waits
   text/summary)
 lockstep_unity_group(findings diagnosis/reason_of_program diagnosis/cause/cause_steps
-  diagnosis/cause/cause_words diagnosis/cause/dependencies diagnosis/cause/damage
+  diagnosis/cause/cause_words diagnosis/cause/damage
   diagnosis/cause/interruption diagnosis/cause/lock_gap diagnosis/cause/two_holders
-  diagnosis/cause/race diagnosis/cause/units diagnosis/cause/waiting)
+  diagnosis/cause/race diagnosis/cause/waiting)
 lockstep_unity_group(findings diagnosis/cause/history_of_holds diagnosis/cause/history_of_waiting
-  diagnosis/cause/history_steps diagnosis/cause/lock_data diagnosis/cause/message_history
+  diagnosis/cause/history_steps diagnosis/cause/message_history
   diagnosis/cause/request_code diagnosis/cause/missing_item diagnosis/code_excerpts)
 lockstep_unity_group(reports html/matrix_page html/timeline_data html/picture/names
   html/picture/passing_run text/text)
@@ -201,14 +201,14 @@ lockstep_compile_alone(cli command_line browse/folder_server)
 
 # It defines TOML_IMPLEMENTATION, which must precede every include of toml++.
 lockstep_compile_alone(formats syntax/toml_parser)
-lockstep_unity_group(harness/directed orders data_comparison interleavings load_shrinking
+lockstep_unity_group(harness/directed orders data_comparison load_shrinking
   window_search fresh_runs remembered_runs undoing_runs unread_stores expected_data value_pattern)
-lockstep_unity_group(harness/directed/races flows footprint recording unit_summary race_plan
+lockstep_unity_group(harness/directed/races flows recording unit_summary race_plan
   rivals)
 lockstep_unity_group(harness/directed/races group_test race_search serial_orders stop_search
   sealed_values)
 lockstep_unity_group(programs/deployment/directed conductor changed_data checked_order data_fields
-  directed_cluster job_turns order_runner unit_events)
+  directed_cluster job_turns order_runner)
 lockstep_unity_group(programs/deployment/directed/stores mysql_store mysql_tables postgres_store
   redis_store sql_store)
 lockstep_unity_group(tests/programs copies/copies_test copies/runtimes_test)
