@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "backends/backend.hpp"
-#include "core/resource_alias.hpp"
+#include "core/resource_policies.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"

@@ -11,7 +11,7 @@
 #include "checker/property.hpp"
 #include "cli/grammar/command.hpp"
 #include "core/fault_table.hpp"
-#include "core/resource_alias.hpp"
+#include "core/resource_policies.hpp"
 #include "engine/named_scenarios.hpp"
 #include "findings/finding_kind.hpp"
 #include "formats/logs/known_programs.hpp"

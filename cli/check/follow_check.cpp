@@ -93,4 +93,3 @@ Checked<CheckCase> follow_check(const CheckRequest& request, const Model& model,
 }
 
 }  // namespace lockstep
-#include "core/fault_kinds.hpp"  // TEMPORARY

@@ -5,7 +5,6 @@
 
 #include "cli/output/result.hpp"
 #include "cli/verbs.hpp"
-#include "core/resource_alias.hpp"
 #include "engine/named_scenarios.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
@@ -51,7 +50,7 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
   const std::string second_run = reports::labelled(
       reports::answer_label(status_of(fenced.run.report), text.colour),
       fmt::format("{} with --resource {} {}.", after.scenario.lock,
-                  alias_of(after.scenario.resource),
+                  name_of(after.scenario.resource),
                   harmed(after) ? "also loses updates" : "rejects the stale write"),
       reports::diagnosis_indent);
   constexpr std::size_t evidence_lines = 8;

@@ -18,8 +18,7 @@ namespace lockstep {
 using deployment::Library;
 
 reports::LibraryColumn column_of_table(const FaultColumn& column) {
-  return {std::string(column.name), std::string(column.heading), std::string(column.name),
-          std::string(column.remedy)};
+  return {std::string(column.name), std::string(column.heading), std::string(column.remedy)};
 }
 
 std::string LibraryTester::command_for(const Library& library, const FaultColumns& columns,

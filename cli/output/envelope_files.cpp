@@ -46,14 +46,14 @@ std::string map_of(const Envelope& envelope) {
     }
     text += '\n';
   }
-  text += fmt::format("{:>12} +{}\n", envelope.y.label(),
-                      std::string(envelope.columns.size() * 3, '-'));
+  text +=
+      fmt::format("{:>12} +{}\n", envelope.y.name, std::string(envelope.columns.size() * 3, '-'));
   if (envelope.columns.empty()) return text;
   const std::string first = envelope.x.told(envelope.columns.front().x);
   if (envelope.columns.size() == 1) {
-    return text + fmt::format("{:>13} {} at {}\n", "", envelope.x.label(), first);
+    return text + fmt::format("{:>13} {} at {}\n", "", envelope.x.name, first);
   }
-  return text + fmt::format("{:>13} {} from {} to {}\n", "", envelope.x.label(), first,
+  return text + fmt::format("{:>13} {} from {} to {}\n", "", envelope.x.name, first,
                             envelope.x.told(envelope.columns.back().x));
 }
 
@@ -67,7 +67,7 @@ void add_axis(JsonWriter& json, const char* name, const Axis& axis) {
 
 std::string line_of(const Envelope& envelope, const EnvelopeColumn& column) {
   const Axis& y = envelope.y;
-  std::string text = fmt::format("{} {}:", envelope.x.label(), envelope.x.told(column.x));
+  std::string text = fmt::format("{} {}:", envelope.x.name, envelope.x.told(column.x));
   for (const Stretch& stretch : column.stretches) {
     const bool point = stretch.from == stretch.to;
     text += fmt::format("{} {} {} {}", &stretch == column.stretches.data() ? "" : ",",

@@ -110,8 +110,8 @@ std::string lead_of(const EnvelopeReport& report) {
     if (!found.empty()) lines.push_back({column.x, found.front()});
   }
   if (lines.empty()) return "Safe at some points, and unsafe at others.";
-  const std::string x = envelope.x.label();
-  const std::string y = envelope.y.label();
+  const std::string x = envelope.x.name;
+  const std::string y = envelope.y.name;
   const bool above = lines.front().at.safe > lines.front().at.unsafe;
   const std::int64_t step =
       (envelope.y.high - envelope.y.low) / std::max<std::int64_t>(report.options.steps, 1);
@@ -150,8 +150,8 @@ std::string page_of(const EnvelopeReport& report) {
                                {"interrupted", envelope.interrupted},
                                {"width", left_margin + chart_width + 40},
                                {"height", top_margin + chart_height + 50},
-                               {"x", envelope.x.label()},
-                               {"y", envelope.y.label()},
+                               {"x", envelope.x.name},
+                               {"y", envelope.y.name},
                                {"chart", chart + ticks_of(envelope)},
                                {"x_label_left", left_margin + chart_width / 2},
                                {"x_label_top", top_margin + chart_height + 42},

@@ -52,7 +52,7 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   options->swarm = true;
   // The other strategies aim faults themselves.
   if (request.strategy != "swarm" && uses_default_faults(*options))
-    options->faults = fallback_fault_kinds();
+    options->faults = fallback_faults(options->base);
   SweepJob job;
   job.options = std::move(*options);
   job.strategy = request.strategy;

@@ -99,7 +99,7 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
 /// Turns the bug into a risk if a crash is all that leaves the lock stuck. Use it for a library
 /// that does not claim to free such a lock.
 void excuse_stuck_lock(TestReport& report) {
-  constexpr std::string_view stuck = "deadlock";
+  constexpr std::string_view stuck = "stuck-lock";
   for (const auto& [fault, result] : report.results) {
     if (result && result->id == stuck && !ends_program(fault)) return;
   }

@@ -9,6 +9,7 @@
 #include "core/fault_table.hpp"
 #include "findings/tolerance.hpp"
 #include "formats/history/detect.hpp"
+#include "formats/scenario/old_names.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/decoding.hpp"
 
@@ -44,7 +45,7 @@ fs::path notes_file_of(const fs::path& finding) {
 FindingNotes finding_notes_in(const std::string& text) {
   const nlohmann::json json = nlohmann::json::parse(text);
   if (json.at("schema_version") != 1) throw std::invalid_argument("a later version wrote it");
-  FindingNotes notes{.id = json.at("id"),
+  FindingNotes notes{.id = std::string(current_name(json.at("id").get<std::string>())),
                      .is_bug = json.at("kind") == "bug",
                      .summary = json.at("summary"),
                      .project = json.at("project"),
@@ -82,7 +83,7 @@ FileResult<FindingNotes> read_finding_notes(const std::string& finding) {
   if (file.empty()) {
     std::string id = fs::path(finding).stem().string().substr(finding_prefix.size());
     id.erase(id.find_last_not_of("-0123456789") + 1);  // Several races have one identifier.
-    return FindingNotes{id, find_fault_type(id) == nullptr};
+    return FindingNotes{std::string(current_name(id)), find_fault_type(id) == nullptr};
   }
   const FileResult<std::string> bytes = read_file(file);
   if (!bytes) return misread(bytes.error());

@@ -12,6 +12,7 @@
 #include "checker/property.hpp"
 #include "core/digest.hpp"
 #include "engine/build.hpp"
+#include "formats/scenario/old_names.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/injection/named_faults.hpp"
 #include "harness/search/default_faults.hpp"
@@ -178,7 +179,7 @@ std::optional<DrawSettings> read_draw_settings(const CampaignHead& head) {
   if (line.empty()) return std::nullopt;
   settings.fault_every = line;
   if (faults == empty_fault_list) return settings;
-  while (!faults.empty()) settings.faults.emplace_back(take_until(faults, ", "));
+  while (!faults.empty()) settings.faults.emplace_back(current_name(take_until(faults, ", ")));
   return settings;
 }
 

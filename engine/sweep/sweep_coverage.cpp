@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "core/fault_kinds.hpp"
 #include "core/fault_table.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/injection/fault_class.hpp"
@@ -29,55 +28,33 @@ std::string why_no_takeover(const Scenario& base, const Backend& backend) {
   return "every holder had finished before the next one acquired it";
 }
 
-/// Short names for the fault classes. `kind` injects such a fault if the default set does not.
-struct ClassName {
-  std::string_view code;
-  std::string_view name;
-  std::string_view kind{};
-};
-constexpr ClassName class_names[] = {{"0", "contention"},
-                                     {"W", "long-work"},
-                                     {"G", "pause"},
-                                     {"C", "client-crash"},
-                                     {"Rf", "server-restart"},
-                                     {"Rn", "state-loss", "state-loss"},
-                                     {"Fo", "failover"},
-                                     {"J+", "server-clock-jump (forward)", "clock-jump"},
-                                     {"J-", "server-clock-jump (backward)"},
-                                     {"Jc", "client-clock-jump"},
-                                     {"d", "clock-drift (small)"},
-                                     {"D", "clock-drift (large)", "clock-drift"},
-                                     {"Ps", "partition"},
-                                     {"Pa", "partition (one-way)"},
-                                     {"S", "message-delay"},
-                                     {"X", "packet-loss"},
-                                     {"T", "late-reply"},
-                                     {"E", "delayed-write"}};
+/// Returns null for a class that the matrix does not have.
+const FaultClass* class_with_summary(std::string_view summary) {
+  const auto known = std::ranges::find(all_fault_classes(), summary, &FaultClass::summary);
+  return known == all_fault_classes().end() ? nullptr : &*known;
+}
 
-ClassName class_name_of(std::string_view summary) {
-  const std::vector<FaultClass>& classes = all_fault_classes();
-  const auto known = std::ranges::find(classes, summary, &FaultClass::summary);
-  if (known == classes.end()) return {"", summary};
-  const auto* named = std::ranges::find(class_names, known->code, &ClassName::code);
-  return named == std::end(class_names) ? ClassName{known->code, summary} : *named;
+/// The name of the class's fault, and which of its forms the class has.
+std::string name_of_class(std::string_view summary) {
+  const FaultClass* const known = class_with_summary(summary);
+  if (known == nullptr) return std::string(summary);
+  const std::string_view fault = name_of(known->fault);
+  return known->form.empty() ? std::string(fault) : fmt::format("{} ({})", fault, known->form);
 }
 
 std::string listed_classes(const std::vector<std::string_view>& summaries) {
   std::vector<std::string> names;
-  names.reserve(summaries.size());
-  for (const std::string_view summary : summaries) names.emplace_back(class_name_of(summary).name);
+  std::ranges::transform(summaries, std::back_inserter(names), name_of_class);
   return listed(names);
 }
 
-/// The kinds of faults that the default set leaves out, and that can affect the lock.
+/// The faults that the default set leaves out, except the one that changes the lock's servers.
 std::vector<std::string_view> kinds_beyond_default(const Scenario& base) {
-  std::vector<std::string_view> kinds;
-  for (const std::string_view summary : default_fault_names(base).left_out) {
-    const std::string_view kind = class_name_of(summary).kind;
-    if (!kind.empty() && harmless_to(base.lock, kind).empty())
-      kinds.push_back(name_of_kind(kind, false));
-  }
-  return kinds;
+  std::vector<std::string_view> names;
+  for (const std::string_view summary : default_fault_names(base).left_out)
+    names.push_back(name_of(class_with_summary(summary)->fault));
+  std::erase(names, name_of(FaultId::failover));
+  return names;
 }
 
 }  // namespace
@@ -133,7 +110,7 @@ std::string next_steps(const FinishedSweep& sweep) {
     if (!kinds.empty()) {
       steps += fmt::format(" To test more faults, use --faults {}.", fmt::join(kinds, ","));
     }
-  } else if (options.faults != fallback_fault_kinds()) {
+  } else if (options.faults != fallback_faults(options.base)) {
     steps += " To test the default faults, use --faults default.";
   }
   return steps;

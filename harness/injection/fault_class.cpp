@@ -24,19 +24,19 @@ const std::vector<FaultClass>& all_fault_classes() {
       {"failover", "a replica or a new leader takes over", fail_over, fault_met_hold,
        FaultId::failover, ToleratedBy::redundant_locks},
       {"server-clock-forward", "a server's wall clock jumps forward", server_jumps_ahead,
-       fault_met_hold, FaultId::server_clock_jump, ToleratedBy::consensus_groups},
+       fault_met_hold, FaultId::server_clock_jump, ToleratedBy::consensus_groups, "forward"},
       {"server-clock-back", "a server's wall clock jumps back", server_jumps_back, fault_met_hold,
-       FaultId::server_clock_jump},
+       FaultId::server_clock_jump, ToleratedBy::all_locks, "backward"},
       {"client-clock-jump", "a client's wall clock jumps", client_jumps, fault_met_hold,
        FaultId::client_clock_jump},
       {"small-drift", "clocks drift within the allowed bound", drift_within, fault_met_hold,
-       FaultId::clock_drift},
+       FaultId::clock_drift, ToleratedBy::all_locks, "small"},
       {"large-drift", "clocks drift beyond the allowed bound", drift_beyond, fault_met_hold,
-       FaultId::clock_drift, ToleratedBy::nobody},
+       FaultId::clock_drift, ToleratedBy::nobody, "large"},
       {"partition", "a client is partitioned from the lock service", cut_client_off, fault_met_hold,
        FaultId::partition},
       {"one-way-partition", "requests arrive, but replies are lost", lose_replies, fault_met_hold,
-       FaultId::partition},
+       FaultId::partition, ToleratedBy::all_locks, "one-way"},
       {"message-delay", "messages are delayed by less than the lease", delay_messages,
        fault_met_hold, FaultId::message_delay},
       {"packet-loss", "packets are lost, and the client library retries", lose_packets,
@@ -49,30 +49,6 @@ const std::vector<FaultClass>& all_fault_classes() {
   return all;
 }
 
-// TEMPORARY begin
-std::string_view old_code_of(std::string_view name) {
-  if (name == "contention") return "0";
-  if (name == "long-work") return "W";
-  if (name == "pause") return "G";
-  if (name == "client-crash") return "C";
-  if (name == "server-restart") return "Rf";
-  if (name == "state-loss") return "Rn";
-  if (name == "failover") return "Fo";
-  if (name == "server-clock-forward") return "J+";
-  if (name == "server-clock-back") return "J-";
-  if (name == "client-clock-jump") return "Jc";
-  if (name == "small-drift") return "d";
-  if (name == "large-drift") return "D";
-  if (name == "partition") return "Ps";
-  if (name == "one-way-partition") return "Pa";
-  if (name == "message-delay") return "S";
-  if (name == "packet-loss") return "X";
-  if (name == "late-reply") return "T";
-  if (name == "delayed-write") return "E";
-  if (name == "fairness") return "FIFO";
-  return "";
-}
-// TEMPORARY end
 const FaultClass* find_fault_class(std::string_view name) {
   for (const FaultClass& fault_class : all_fault_classes()) {
     if (fault_class.name == name) return &fault_class;

@@ -29,7 +29,6 @@ enum class ToleratedBy : std::uint8_t {
 /// Changes a fault-free Scenario so that a fault is likely to occur while the lock is held.
 using Aim = void (*)(Scenario& scenario, const Backend& backend, Random& random);
 
-std::string_view old_code_of(std::string_view name);  // TEMPORARY
 struct FaultClass {
   std::string_view name;     // of its column in the matrix, such as "small-drift"
   std::string_view summary;  // one line
@@ -38,7 +37,7 @@ struct FaultClass {
   bool (*met)(const Outcome& outcome) = nullptr;
   FaultId fault = FaultId::contention;  // Its name selects the column too.
   ToleratedBy tolerated_by = ToleratedBy::all_locks;
-  std::string_view code = old_code_of(name);  // TEMPORARY
+  std::string_view form{};  // tells apart the classes of one fault: "small"
 };
 
 const std::vector<FaultClass>& all_fault_classes();

@@ -24,10 +24,6 @@ bool uses_default_faults(const DrawOptions& options);
 bool supports_default_faults(const Scenario& base);
 /// The fault kinds to choose from at random if the default fault set does not apply.
 std::vector<std::string> fallback_faults(const Scenario& base);
-inline std::vector<std::string> fallback_fault_kinds() {
-  return {"pause",         "server-pause", "client-crash", "server-restart", "partition",
-          "delayed-write", "late-reply",   "late-release", "packet-loss"};
-}  // TEMPORARY
 
 /// Generates the scenario for one seed. Values in DrawOptions::given are copied from the base.
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed);

@@ -90,9 +90,8 @@ struct LibraryRow {
 };
 
 struct LibraryColumn {
-  std::string code;      // "cut"
+  std::string name;      // "partition"
   std::string heading;   // "the holder cannot reach the server"
-  std::string name{};    // "partition"
   std::string remedy{};  // for a risk
 };
 

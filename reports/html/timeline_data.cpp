@@ -9,7 +9,6 @@
 #include "checker/check_result.hpp"
 #include "checker/damage.hpp"
 #include "core/events.hpp"
-#include "core/resource_alias.hpp"
 #include "findings/diagnosis/story.hpp"
 #include "findings/diagnosis/timeline_lanes.hpp"
 #include "findings/diagnosis/traced.hpp"
@@ -91,7 +90,7 @@ class Page {
     const auto clients = static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0));
     heading.about = {fmt::format("{}{} · workload {} · {} · resource {}: {}", subject_of(scenario),
                                  terms, scenario.workload, counted(clients, "client"),
-                                 alias_of(scenario.resource), meaning_of(scenario.resource)),
+                                 name_of(scenario.resource), meaning_of(scenario.resource)),
                      fmt::format("seed {} · {} s simulated · {} · {} · digest {:016x}",
                                  scenario.seed, to_text(WorldTime(outcome_.stats.simulated)),
                                  counted(outcome_.stats.events, "event"),

@@ -29,13 +29,13 @@ class Findings(unittest.TestCase):
         self.assertTrue(is_reproduced(BUG, PASS))
 
     def test_the_affected_version_must_have_the_same_bug(self) -> None:
-        others = [report("bug", "deadlock"), report("risk", "split-brain"), report("unknown")]
+        others = [report("bug", "stuck-lock"), report("risk", "split-brain"), report("unknown")]
         for affected in [PASS, *others]:
             with self.subTest(affected):
                 self.assertFalse(is_reproduced(affected, PASS))
 
     def test_the_fixed_version_must_pass(self) -> None:
-        others = [report("bug", "deadlock"), report("risk", "failover"), report("unknown")]
+        others = [report("bug", "stuck-lock"), report("risk", "failover"), report("unknown")]
         for fixed in [BUG, report("pass", "split-brain", "note"), *others]:
             with self.subTest(fixed):
                 self.assertFalse(is_reproduced(BUG, fixed))

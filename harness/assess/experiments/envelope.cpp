@@ -22,17 +22,18 @@ namespace lockstep {
 namespace {
 
 struct FaultAxis {
-  const char* kind;
+  const char* name;
   bool length;
   std::int64_t percent;  // how much one percent is; 0: a length of time
 };
 
 constexpr FaultAxis fault_axes[] = {
     {"pause", true, 0},
-    {"crash", true, 0},
+    {"client-crash", true, 0},
     {"partition", true, 0},
     {"message-delay", false, 0},
-    {"clock-jump", false, 0},
+    {"server-clock-jump", false, 0},
+    {"client-clock-jump", false, 0},
     {"clock-drift", false, 10'000'000},
     {"packet-loss", false, 10'000},
     {"duplicate", false, 10'000},
@@ -78,6 +79,10 @@ bool is_of_clock(const Fault& fault) {
   return fault.kind == FaultKindId::clock_jump || fault.kind == FaultKindId::clock_drift;
 }
 
+bool may_hit(const Axis& axis, bool client) {
+  return name_of_kind(axis.fault, client) == axis.name;
+}
+
 /// A fault of that size that meets a hold, where and when the seed says.
 void add_fault(Scenario& scenario, const Axis& axis, std::int64_t value, Random random) {
   if (value == 0) return;
@@ -87,10 +92,12 @@ void add_fault(Scenario& scenario, const Axis& axis, std::int64_t value, Random 
   fault.when.occurrence = static_cast<std::uint32_t>(random.between(1, 4));
   if (is_of_clock(fault)) {
     const Cluster cluster = cluster_of(scenario);
-    std::vector<std::string> nodes = cluster.clients;
-    nodes.insert(nodes.end(), cluster.servers.begin(), cluster.servers.end());
+    std::vector<std::string> nodes;
+    if (may_hit(axis, true)) nodes = cluster.clients;
+    if (may_hit(axis, false))
+      nodes.insert(nodes.end(), cluster.servers.begin(), cluster.servers.end());
     fault.targets = {random.below(2) == 0 ? nodes.front() : random.pick(nodes)};
-    if (random.below(2) == 0) fault.targets = {cluster.servers.front()};
+    if (random.below(2) == 0 && may_hit(axis, false)) fault.targets = {cluster.servers.front()};
     if (random.below(2) == 0) fault.amount = -value;
   }
   // A clock runs wrong from the start.
@@ -110,6 +117,7 @@ std::vector<std::vector<Fault>> worst_variants(const Scenario& scenario, const A
   std::vector<std::vector<Fault>> variants;
   for (const std::vector<std::string>& nodes :
        {names.servers, names.clients, {names.clients.front()}}) {
+    if (!may_hit(axis, nodes != names.servers)) continue;
     for (const std::int64_t amount : {value, -value}) {
       std::vector<Fault>& variant = variants.emplace_back();
       for (const std::string& node : nodes) {
@@ -316,7 +324,7 @@ class EnvelopeSearch {
   /// Faults are healed when a run's duration is over, so such a one is never as long as it says.
   std::string outlasts_the_run(const Axis& axis, std::int64_t value) const {
     if (axis.fault.empty() || !axis.length || Duration(value) <= base_.duration) return {};
-    return fmt::format("the {} is longer than the {} run; use a longer --duration", axis.label(),
+    return fmt::format("the {} is longer than the {} run; use a longer --duration", axis.name,
                        to_text(base_.duration));
   }
 
@@ -424,19 +432,25 @@ std::string one_word(Duration length) {
 }  // namespace
 
 std::vector<std::string> axes_for(const Scenario& scenario, const std::string& lease) {
+  const std::vector<std::string> servers = node_names(scenario).servers;
   std::vector<std::string> axes;
   for (const FaultAxis& axis : fault_axes) {
-    const auto fault = std::ranges::find(scenario.faults, axis.kind, &Fault::kind);
+    const auto fault = std::ranges::find(scenario.faults, axis.name, [&](const Fault& one) {
+      const auto is_server = [&](const std::string& node) {
+        return std::ranges::count(servers, node) > 0;
+      };
+      return name_of_kind(one.kind, std::ranges::none_of(one.targets, is_server));
+    });
     if (fault == scenario.faults.end()) continue;
     if (axis.length && fault->lasts > Duration::zero()) {
-      axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(fault->lasts * 2)));
+      axes.push_back(fmt::format("{}=0..{}", axis.name, one_word(fault->lasts * 2)));
     } else if (axis.percent == 0 && !axis.length && fault->amount != 0) {
       const Duration most(std::abs(fault->amount) * 2);
-      axes.push_back(fmt::format("{}=0..{}", axis.kind, one_word(most)));
+      axes.push_back(fmt::format("{}=0..{}", axis.name, one_word(most)));
     } else if (!axis.length && fault->amount != 0) {
       const std::int64_t most =
           std::min<std::int64_t>(std::abs(fault->amount) * 2 / axis.percent + 1, 100);
-      axes.push_back(fmt::format("{}=0..{}%", axis.kind, most));
+      axes.push_back(fmt::format("{}=0..{}%", axis.name, most));
     }
   }
   const SettingValue* setting = setting_of(scenario, lease);
@@ -452,7 +466,7 @@ std::vector<std::string> axes_for(const Scenario& scenario, const std::string& l
 
 std::vector<std::string> axis_words() {
   std::vector<std::string> words;
-  for (const FaultAxis& axis : fault_axes) words.emplace_back(axis.kind);
+  for (const FaultAxis& axis : fault_axes) words.emplace_back(axis.name);
   return words;
 }
 
@@ -467,15 +481,14 @@ Result<Axis> parse_axis(const std::string& text, const Scenario& base) {
   const std::string ends[] = {text.substr(equals + 1, dots - equals - 1), text.substr(dots + 2)};
   const FaultAxis* known = nullptr;
   for (const FaultAxis& one : fault_axes) {
-    if (axis.name == one.kind) known = &one;
+    if (axis.name == one.name) known = &one;
   }
-  if (known != nullptr) axis.name = known->kind;  // JSON has the same name for both spellings
   const SettingValue* setting = setting_of(base, axis.name);
   if (known == nullptr && setting == nullptr) {
     return invalid(fmt::format("\"{}\" cannot be an axis; use a setting of {} or {}, or one of: {}",
                                axis.name, base.lock, base.workload, fmt::join(axis_words(), ", ")));
   }
-  if (known != nullptr) axis.fault = known->kind;
+  if (known != nullptr) axis.fault = std::string(kind_named(known->name));
   axis.length = known != nullptr ? known->length : std::holds_alternative<Duration>(*setting);
   const std::int64_t percent = known != nullptr ? known->percent : axis.length ? 0 : 1;
   for (int i = 0; i < 2; ++i) {

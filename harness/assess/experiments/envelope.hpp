@@ -13,8 +13,8 @@
 
 namespace lockstep {
 
-/// A number that is varied: the size of a fault ("pause", "drift", ...) or a setting of the lock or
-/// the workload ("lease").
+/// A number that is varied: the size of a fault ("pause", "clock-drift", ...) or a setting of the
+/// lock or the workload ("lease").
 struct Axis {
   std::string name;
   std::string fault{};   // its kind; empty: a setting
@@ -22,8 +22,6 @@ struct Axis {
   std::int64_t low = 0;  // in ns, ppb, millionths, or as the setting counts
   std::int64_t high = 0;
 
-  /// The name in text.
-  std::string label() const { return fault.empty() ? name : fault; }
   /// "4.2%", "3.5 s", "7".
   std::string told(std::int64_t value) const;
   /// The value so many `parts` of the way from low to high.

@@ -22,8 +22,6 @@ const std::string& cell_in(const ExpectedRow& row, std::string_view column) {
 }  // namespace
 
 std::optional<MatrixRun> first_matrix_run(const DrawOptions& options, std::string_view column) {
-  if (column == "0") column = "contention";  // TEMPORARY
-  if (column == "W") column = "long-work";   // TEMPORARY
   const ExpectedRow* const row = expected_row_of(options);
   const bool has_own_settings =
       std::ranges::count(options.given, "resource") < std::ssize(options.given);

@@ -283,7 +283,8 @@ class ModelPlan final : public Plan {
   }
 
   void add_matrix_runs(std::vector<Trial>& trials) const {
-    std::vector<Injection> columns{{contention, nullptr, "0"}, {long_work_, nullptr, "W"}};
+    std::vector<Injection> columns{{contention, nullptr, "contention"},
+                                   {long_work_, nullptr, "long-work"}};
     columns.insert(columns.end(), injections_.begin(), injections_.end());
     for (const Injection& one : columns) {
       const std::optional<MatrixRun> run = first_matrix_run(options_, one.column);

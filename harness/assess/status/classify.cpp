@@ -35,7 +35,7 @@ constexpr BugRule bug_rules[] = {
     {"permits-conserved", "wrong-permit-count", Allowance::lease_expires},
     {"token-order", "token-order", Allowance::grant_is_lost},
     {"leader-per-term", "token-order", Allowance::grant_is_lost},
-    {"deadlock-freedom", "deadlock", Allowance::anything},
+    {"deadlock-freedom", "stuck-lock", Allowance::anything},
     {"no-starved-writer", "starvation", Allowance::grant_is_lost},
     {"bounded-wait", "starvation", Allowance::lease_expires},
     {"replicas-recover", "no-recovery", Allowance::anything},

@@ -17,7 +17,7 @@ inline constexpr std::string_view program_error_property = "program-error";
 
 struct Symptom {
   FindingKind kind{};
-  /// Stable. A bug is named after what goes wrong ("deadlock"), and a risk after its condition.
+  /// Stable. A bug is named after what goes wrong ("stuck-lock"), and a risk after its condition.
   std::string id;
   std::string property;  // the violation to explain
 

@@ -96,7 +96,7 @@ class Leases(Case):
     def test_waiters_that_keep_the_keys_of_a_failed_attempt_get_stuck_with_each_seed(self):
         options = ["client-crash", "--service", "redis:5", "--clients", "2"]
         for seed in "1234":
-            self.expect(result_of("keeps_votes.py", *options, "--seed", seed), "bug", "deadlock")
+            self.expect(result_of("keeps_votes.py", *options, "--seed", seed), "bug", "stuck-lock")
         self.expect(result_of("keeps_votes.py undo", *options), "pass")
 
     def test_drift_fails_once_the_work_no_longer_fits_the_lease(self):
@@ -140,11 +140,11 @@ class Uses(Case):
 
     def test_a_schedule_with_a_long_period_meets_a_rival_and_a_dead_holder(self):
         self.expect(result_of("uses.py every_two_minutes 3", "pause,client-crash"), "risk", "pause")
-        self.expect(result_of("uses.py every_two_minutes", "client-crash"), "bug", "deadlock")
+        self.expect(result_of("uses.py every_two_minutes", "client-crash"), "bug", "stuck-lock")
 
     def test_a_leader_may_keep_its_lock_but_not_beyond_its_death(self):
         self.expect(result_of("uses.py leader 3", "client-crash,connection-reset"), "pass")
-        self.expect(result_of("uses.py leader", "client-crash"), "bug", "deadlock")
+        self.expect(result_of("uses.py leader", "client-crash"), "bug", "stuck-lock")
 
     def test_a_job_that_runs_once_is_not_accused_and_passes_if_that_is_declared(self):
         result = result_of("uses.py migration", "client-crash")
@@ -156,7 +156,7 @@ class Uses(Case):
         self.expect(result_of("uses.py eight_jobs 3", "client-crash"), "unknown")
 
     def test_holders_that_wait_for_each_other_are_stuck(self):
-        self.expect(result_of("uses.py opposite_orders", "pause"), "bug", "deadlock")
+        self.expect(result_of("uses.py opposite_orders", "pause"), "bug", "stuck-lock")
 
     def test_a_lock_that_is_lost_without_a_fault_is_a_bug(self):
         result = result_of("uses.py leader_whose_renewals_do_nothing 4", "none")
@@ -176,7 +176,7 @@ class SeveralLocks(Case):
         self.assertEqual(trials["client has reported a hold"], 3)
 
     def test_the_cause_of_a_stuck_lock_is_not_the_hold_of_another(self):
-        finding = self.expect(result_of("uses.py two_locks", "client-crash"), "bug", "deadlock")
+        finding = self.expect(result_of("uses.py two_locks", "client-crash"), "bug", "stuck-lock")
         self.assertEqual(finding["mechanism"], "holder-died")
 
     def test_a_lock_that_each_client_names_after_itself_is_not_tested(self):
@@ -190,7 +190,7 @@ class SeveralLocks(Case):
 
     def test_a_lock_for_each_job_passes_unless_a_rare_kind_gets_stuck(self):
         self.expect(result_of("uses.py jobs 3", "client-crash"), "pass")
-        self.expect(result_of("uses.py jobs_of_two_kinds 3", "client-crash"), "bug", "deadlock")
+        self.expect(result_of("uses.py jobs_of_two_kinds 3", "client-crash"), "bug", "stuck-lock")
 
     def test_the_locks_of_a_queue_pass_beside_another_lock(self):
         self.expect(result_of("uses.py jobs_from_queue 3", "client-crash"), "pass")

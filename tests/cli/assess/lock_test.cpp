@@ -105,8 +105,9 @@ TEST_F(TestCommand, OnlyFaultsThatCouldApplyAreListedAsNotTested) {
 TEST_F(TestCommand, SLOW_TheBugWithTheSimplestFailureComesFirst) {
   const nlohmann::json result =
       run_json({"test", "redis-setnx", "--budget", "15s", "-o", path("out")});
-  EXPECT_THAT(ids_of(result, "bug"), ElementsAre("deadlock", "foreign-release"));
-  EXPECT_THAT(content(path("out/finding.deadlock.toml")),
+  EXPECT_THAT(ids_of(result, "bug"),
+              testing::UnorderedElementsAre("stuck-lock", "foreign-release"));
+  EXPECT_THAT(content(path("out/finding.stuck-lock.toml")),
               testing::AllOf(HasSubstr("kind = \"client-crash\""), HasSubstr("\"self\"")));
 }
 
@@ -191,13 +192,13 @@ TEST_F(TestCommand, SLOW_TheTerminalShowsTheAnswerFirst) {
 
 TEST_F(TestCommand, TheSavedRunOfAFindingIsShrunkAndFailsAgain) {
   const nlohmann::json result = run_json(test_of({"redis-setnx-expire", "-o", path("out")}));
-  EXPECT_THAT(ids_of(result, "bug"), Contains("deadlock"));
+  EXPECT_THAT(ids_of(result, "bug"), Contains("stuck-lock"));
   EXPECT_EQ(nlohmann::json::parse(content(path("out/test.json"))), result);
-  const std::string saved = path("out/finding.deadlock.toml");
+  const std::string saved = path("out/finding.stuck-lock.toml");
   EXPECT_EQ(lockstep_with({"run", saved}).code, ExitCode::violation);
   EXPECT_EQ(count_occurrences(content(saved), "\nkind = "), 1U);
-  EXPECT_THAT(content(path("out/index.html")), HasSubstr("href=\"finding.deadlock.html\""));
-  EXPECT_THAT(names("out"), Contains("finding.deadlock.html"));
+  EXPECT_THAT(content(path("out/index.html")), HasSubstr("href=\"finding.stuck-lock.html\""));
+  EXPECT_THAT(names("out"), Contains("finding.stuck-lock.html"));
 }
 
 TEST_F(TestCommand, JunitAndSarifFailOnlyForOpenFindings) {

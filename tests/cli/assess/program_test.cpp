@@ -99,7 +99,7 @@ TEST_F(TestOfProgram, SLOW_AProgramThatLocksOnlyOnceIsCrashedBetweenItsCommands)
 def acquire(): return call("SETNX", "job", token) == "1" and call("PEXPIRE", "job", "4000")
 turns = 1
 )"),
-             "deadlock");
+             "stuck-lock");
 }
 
 TEST_F(TestOfProgram, SLOW_AReleaseInTwoCommandsIsABug) {
@@ -135,7 +135,7 @@ def acquire():
     try: return call("EVALSHA", sha, "0", token)
     except RuntimeError: return None
 )");
-  expect_bug(result, "deadlock");
+  expect_bug(result, "stuck-lock");
   EXPECT_THAT(causes_of(result), Contains(HasSubstr("NOSCRIPT")));
 }
 
@@ -225,7 +225,7 @@ sql(b"COMMIT")
 )py");
   const nlohmann::json result = run_json({"test", "/usr/bin/python3 -S " + worker, "--service",
                                           database, "--budget", "1h", "--runs", "1"});
-  expect_bug(result, "deadlock");
+  expect_bug(result, "stuck-lock");
   EXPECT_THAT(causes_of(result), Contains(HasSubstr("already locked")));
 }
 

@@ -72,24 +72,24 @@ class SavedFindings : public ScratchFolder {
 TEST_F(SavedFindings, AreSavedOnceWithoutAPathOfThisMachineAndAreTriedByTheNextTest) {
   const nlohmann::json first = test_crashes();
   ASSERT_EQ(first.at("status"), "bug") << first.dump(2);
-  EXPECT_EQ(first.at("findings")[0].at("reproduce"), "lockstep test lockstep-findings/deadlock");
-  EXPECT_THAT(names("first/lockstep-findings/deadlock"),
+  EXPECT_EQ(first.at("findings")[0].at("reproduce"), "lockstep test lockstep-findings/stuck-lock");
+  EXPECT_THAT(names("first/lockstep-findings/stuck-lock"),
               ElementsAre("finding.json", "scenario.toml"));
-  const std::string saved = content("lockstep-findings/deadlock/scenario.toml");
+  const std::string saved = content("lockstep-findings/stuck-lock/scenario.toml");
   EXPECT_THAT(saved, Not(HasSubstr(path(""))));
-  const auto notes = nlohmann::json::parse(content("lockstep-findings/deadlock/finding.json"));
+  const auto notes = nlohmann::json::parse(content("lockstep-findings/stuck-lock/finding.json"));
   EXPECT_TRUE(notes.at("versions").contains("python3")) << notes.dump(2);
 
   const nlohmann::json second = run_json({"test", "./worker.py", "--faults", "client-crash"});
   EXPECT_THAT(field_of_each(second.at("saved_findings"), "result"), ElementsAre("fails"));
-  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
-  EXPECT_EQ(content("lockstep-findings/deadlock/scenario.toml"), saved);
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("stuck-lock"));
+  EXPECT_EQ(content("lockstep-findings/stuck-lock/scenario.toml"), saved);
 }
 
 TEST_F(SavedFindings, SLOW_RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
   ASSERT_EQ(test_crashes().at("status"), "bug");
   copy_checkout();
-  const std::string finding = "second/lockstep-findings/deadlock";
+  const std::string finding = "second/lockstep-findings/stuck-lock";
   file("second/worker.py", worker_that_acquires_by("time.sleep(0.013) or " + in_two_steps));
   const Ran edited = lockstep_with({"test", finding});
   EXPECT_EQ(edited.code, ExitCode::violation) << edited.out;
@@ -105,11 +105,11 @@ TEST_F(SavedFindings, SLOW_RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
 TEST_F(SavedFindings, SLOW_SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) {
   ASSERT_EQ(test_crashes().at("status"), "bug");
   file("first/worker.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
-  auto notes = nlohmann::json::parse(content("lockstep-findings/deadlock/finding.json"));
+  auto notes = nlohmann::json::parse(content("lockstep-findings/stuck-lock/finding.json"));
   notes["versions"]["lockstep"] = "0.0.1";
-  file("first/lockstep-findings/deadlock/finding.json", notes.dump());
+  file("first/lockstep-findings/stuck-lock/finding.json", notes.dump());
 
-  const nlohmann::json alone = run_json({"test", "lockstep-findings/deadlock"});
+  const nlohmann::json alone = run_json({"test", "lockstep-findings/stuck-lock"});
   EXPECT_EQ(alone.at("status"), "pass");
   EXPECT_GT(alone.at("coverage").at("made_trials"), 0);
   EXPECT_THAT(alone.at("saved_findings").at(0).at("text").get<std::string>(),
@@ -120,30 +120,30 @@ TEST_F(SavedFindings, SLOW_OfAProjectUseItsFileFromAnyDirectory) {
   file("first/lockstep.toml", "[test]\ntarget = './worker.py'\n");
   fs::current_path(path(""));
   ASSERT_EQ(test_crashes("first").at("status"), "bug");
-  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("stuck-lock"));
   file("first/other.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
   file("first/lockstep.toml", "[test]\ntarget = './other.py'\n");
-  EXPECT_NE(run_json({"test", "first/lockstep-findings/deadlock"}).at("status"), "bug");
+  EXPECT_NE(run_json({"test", "first/lockstep-findings/stuck-lock"}).at("status"), "bug");
 }
 
 TEST_F(SavedFindings, SLOW_ThatAreUnreadableAreNamedAndKept) {
-  fs::create_directories("lockstep-findings/deadlock");
-  file("first/lockstep-findings/deadlock/finding.json", "<<<<<<< HEAD");
+  fs::create_directories("lockstep-findings/stuck-lock");
+  file("first/lockstep-findings/stuck-lock/finding.json", "<<<<<<< HEAD");
   const nlohmann::json result = test_crashes();
-  EXPECT_THAT(result.at("gaps").dump(), HasSubstr("lockstep-findings/deadlock was not tested"));
-  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock", "deadlock-2"));
-  EXPECT_EQ(lockstep_with({"test", "lockstep-findings/deadlock"}).code, ExitCode::bad_file);
+  EXPECT_THAT(result.at("gaps").dump(), HasSubstr("lockstep-findings/stuck-lock was not tested"));
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("stuck-lock", "stuck-lock-2"));
+  EXPECT_EQ(lockstep_with({"test", "lockstep-findings/stuck-lock"}).code, ExitCode::bad_file);
 }
 
 TEST_F(SavedFindings, SLOW_ThatAreDamagedForbidAPass) {
   file("first/worker.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
   const auto status = [] { return run_json({"test", "./worker.py", "-f", "none"}).at("status"); };
   ASSERT_EQ(status(), "pass");
-  fs::create_directories("lockstep-findings/deadlock");
-  file("first/lockstep-findings/deadlock/scenario.toml", "<<<<<<< HEAD");
+  fs::create_directories("lockstep-findings/stuck-lock");
+  file("first/lockstep-findings/stuck-lock/scenario.toml", "<<<<<<< HEAD");
   EXPECT_EQ(status(), "unknown");
-  file("first/lockstep-findings/deadlock/finding.json",
-       finding_json({.id = "deadlock", .is_bug = true, .target = "python3 worker.py"}));
+  file("first/lockstep-findings/stuck-lock/finding.json",
+       finding_json({.id = "stuck-lock", .is_bug = true, .target = "python3 worker.py"}));
   EXPECT_EQ(status(), "unknown");
 }
 
@@ -177,8 +177,8 @@ TEST_F(SavedFindings, SLOW_OfShardsAreSavedOnceByTheMerge) {
   EXPECT_THAT(names("first"), ElementsAre("worker.py"));
   for (int merges = 0; merges < 2; ++merges) {
     const nlohmann::json merged = run_json({"merge", "../all", "../shard-1", "../shard-2"});
-    EXPECT_EQ(merged.at("findings").at(0).at("saved"), "lockstep-findings/deadlock");
-    EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
+    EXPECT_EQ(merged.at("findings").at(0).at("saved"), "lockstep-findings/stuck-lock");
+    EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("stuck-lock"));
   }
   EXPECT_EQ(lockstep_with({"test", "lockstep-findings"}).code, ExitCode::violation);
 }

@@ -21,7 +21,7 @@ LibraryRow row_with_risk(const std::string& name) {
 }
 
 LibraryTable table_of(std::vector<LibraryRow> rows) {
-  return {.command = "", .columns = {{"pause", "a pause", "pause"}}, .rows = std::move(rows)};
+  return {.command = "", .columns = {{"pause", "a pause"}}, .rows = std::move(rows)};
 }
 
 std::string choice_among(std::vector<LibraryRow> rows) {

@@ -167,14 +167,14 @@ class Shards(ScriptCase):
                 self.assertEqual(self.shell("ls lockstep-findings/*/finding.json"), 0)
 
     def test_githubs_artifact_has_the_findings_in_the_directory_of_the_application(self):
-        self.write("checkout/apps/[a] shop/lockstep-findings/deadlock/finding.json", "")
+        self.write("checkout/apps/[a] shop/lockstep-findings/stuck-lock/finding.json", "")
         self.write("checkout/apps/[a] shop/lockstep-report/index.html", "")
         text = self.texts["github"]
         self.shell("cd apps/*\n" + command_with("cp -R", text), APPLICATION="apps/[a] shop")
         self.assertTrue(text.endswith("path: ${{ runner.temp }}/lockstep-artifact\n"))
         artifact = self.top / "checkout/lockstep-artifact"
         self.assertEqual({str(file.relative_to(artifact)) for file in artifact.rglob("*.*")},
-                         {"apps/[a] shop/lockstep-findings/deadlock/finding.json",
+                         {"apps/[a] shop/lockstep-findings/stuck-lock/finding.json",
                           "lockstep-report/index.html"})
 
 

@@ -247,7 +247,7 @@ TEST(Classifier, TwoHoldersAreOnlyANoteIfAnInvariantShowsThatTheDataIsIntact) {
 }
 
 TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
-  for (const auto& [property, id] : {std::pair("deadlock-freedom", "bug deadlock"),
+  for (const auto& [property, id] : {std::pair("deadlock-freedom", "bug stuck-lock"),
                                      std::pair("replicas-recover", "bug no-recovery"),
                                      std::pair("servers-survive", "bug server-failure"),
                                      std::pair("no-message-storm", "bug message-storm")}) {
@@ -272,12 +272,12 @@ TEST(Classifier, AStallAfterARestartIsARiskOnlyIfTheClientsWaitForLostData) {
   };
   const LockType type = program_with(GrantLifetime::lease);
   EXPECT_EQ(after_restart_of("cache-1").with_late_polls(ok).result(type), "risk server-restart");
-  EXPECT_EQ(after_restart_of("db-1").with_late_polls(ok).result(type), "bug deadlock");
-  EXPECT_EQ(after_restart_of("cache-1").result(type), "bug deadlock");
-  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(error).result(type), "bug deadlock");
-  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(pending).result(type), "bug deadlock");
+  EXPECT_EQ(after_restart_of("db-1").with_late_polls(ok).result(type), "bug stuck-lock");
+  EXPECT_EQ(after_restart_of("cache-1").result(type), "bug stuck-lock");
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(error).result(type), "bug stuck-lock");
+  EXPECT_EQ(after_restart_of("cache-1").with_late_polls(pending).result(type), "bug stuck-lock");
   EXPECT_EQ(after_restart_of("cache-1").with_late_polls(ok, {{.lock = "job"}}).result(type),
-            "bug deadlock");
+            "bug stuck-lock");
 }
 
 TEST(Classifier, AStallAfterAFailoverIsARiskOnlyIfARestartedServerLedAgain) {
@@ -287,7 +287,7 @@ TEST(Classifier, AStallAfterAFailoverIsARiskOnlyIfARestartedServerLedAgain) {
   record.cluster.groups = {
       {.name = "store", .nodes = {"store-1", "store-2"}, .keeps_grants = false}};
   record.leaders = {{"store-1", 0, at(0s), at(2s)}, {"store-2", 0, at(4s)}};
-  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "bug deadlock");
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "bug stuck-lock");
   record.leaders.push_back({"store-1", 0, at(7s)});
   EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk failover");
 }

@@ -114,7 +114,7 @@ TEST_F(ReportedLock, IsNotCalledStuckIfItsWorkAlsoEndsWithoutFaults) {
                        .explanation = {},
                        .witness = {}}};
   const auto is_excused = [&] {
-    return stalls_without_faults(outcome, {FindingKind::bug, "deadlock", "deadlock-freedom"},
+    return stalls_without_faults(outcome, {FindingKind::bug, "stuck-lock", "deadlock-freedom"},
                                  [&](const Scenario&) { return control; });
   };
   EXPECT_TRUE(is_excused());
