@@ -133,12 +133,14 @@ std::string filled(std::string_view text, const std::string& what, const std::st
   return out;
 }
 
+constexpr std::string_view usual_command = "lockstep test --accept risks";
+
 struct Sources {
   std::string_view code;
   std::string_view test;
   std::string_view project;  // its lockstep.toml; empty if it adds nothing to `lockstep test`
   std::string_view readme = templates::readme_md;
-  bool accepts_risks = true;  // in the workflow
+  std::string_view command = usual_command;  // of the workflow
 };
 
 std::string ci_file(const Sources& sources) {
@@ -151,7 +153,6 @@ std::string ci_file(const Sources& sources) {
     remove_line("lockstep test ");
     remove_line("lockstep-findings");
   }
-  if (!sources.accepts_risks) replace_all(text, " --accept risks", "");
   return text;
 }
 
@@ -172,7 +173,10 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
                    templates::workload_toml};
   }
   if (what == "fault") {
-    return Sources{templates::fault_cpp, templates::fault_test_cpp, templates::fault_toml};
+    // The plan of a test has trials only for the built-in faults.
+    return Sources{templates::fault_cpp, templates::fault_test_cpp, templates::fault_toml,
+                   templates::readme_md,
+                   "lockstep sweep lockstep.toml --faults my-lock --runs 100"};
   }
   if (what == "model") {
     return Sources{templates::model_cpp, templates::model_test_cpp, {}, templates::model_readme_md};
@@ -192,7 +196,7 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
         near.empty() ? fmt::format("use one of: {}", fmt::join(grounds(), ", ")) : near);
   }
   return Sources{ground->file, templates::lock_test_cpp, templates::lock_toml,
-                 templates::lock_readme_md, ground->is_bug};
+                 templates::lock_readme_md, ground->is_bug ? usual_command : "lockstep test"};
 }
 
 }  // namespace
@@ -209,7 +213,11 @@ Checked<std::vector<OutputFile>> new_project(const std::string& what, const std:
   if (what == "program") return project_of_program(name);
   const Checked<Sources> sources = sources_of(what, on);
   if (!sources) return complain(sources.error());
-  const auto fill = [&](std::string_view text) { return filled(text, what, name); };
+  const auto fill = [&](std::string_view pattern) {
+    std::string text(pattern);
+    replace_all(text, usual_command, std::string(sources->command));
+    return filled(text, what, name);
+  };
   std::vector<OutputFile> files{
       {fill("my_lock.cpp"), fill(sources->code)},
       {fill("my_lock_test.cpp"), fill(sources->test)},

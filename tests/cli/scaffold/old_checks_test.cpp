@@ -95,6 +95,12 @@ TEST_F(OldChecks, KeepTheirSetupTheirBudgetAndTheirAcceptedRisks) {
   EXPECT_EQ(run_json({"test", "--quick"}).at("status"), "pass");
 }
 
+TEST_F(OldChecks, KeepBothSidesOfAFaultThatHadOneName) {
+  file(old_checks_file, R"({"checks": [{"name": "a", "lock": "redlock", "faults": ["crash"]}]})");
+  lockstep_with({"init"});
+  EXPECT_THAT(commands_in(), Contains(HasSubstr("--faults client-crash --faults server-restart")));
+}
+
 TEST_F(OldChecks, StillRunTheFailuresInTheirCorpus) {
   file(old_checks_file, R"({"checks": [{"name": "a", "lock": "redis-setpx", "expect": "safe"}]})");
   fs::create_directories("corpus/a");
