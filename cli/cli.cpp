@@ -10,7 +10,6 @@
 
 #include "cli/command_line.hpp"
 #include "cli/grammar/command.hpp"
-#include "cli/input/aliases.hpp"
 #include "cli/input/plug_in.hpp"
 #include "cli/input/project_file.hpp"
 #include "cli/input/scenario_source.hpp"
@@ -60,14 +59,11 @@ struct Dispatch {
   }
 };
 
-/// Applies the global options and the aliases. Plugins must be loaded first.
+/// Applies the global options.
 template <class Command>
 void complete_request(Command& command, const Request& request) {
   if constexpr (requires { command.verbose; }) command.verbose = request.verbose;
-  if constexpr (requires { command.scenario; }) {
-    command.scenario.plugins = request.plugins;
-    resolve_aliases(command.scenario);
-  }
+  if constexpr (requires { command.scenario; }) command.scenario.plugins = request.plugins;
 }
 
 Checked<ExitCode> run_request(Request& request, Terminal& terminal,

@@ -128,7 +128,7 @@ lockstep_unity_group(harness sweep analysis/odds catalog/defects matrix/expected
   matrix/matrix
   search/default_faults search/witness_pattern search/strategies/guided search/strategies/stroke
   search/strategies/swarm search/strategies/targeted shrink/clients shrink/faults)
-lockstep_unity_group(harness matrix/scoreboard shrink/settings)
+lockstep_unity_group(harness shrink/settings)
 lockstep_unity_group(harness analysis/no_return analysis/thresholds search/lock_states
   shrink/afresh)
 lockstep_unity_group(programs host_support program files/dirty_pages files/file_times
@@ -159,9 +159,9 @@ lockstep_unity_group(cli cli browse/browser browse/lesson_pages browse/lesson_si
   browse/playground_location browse/verb_lesson browse/verb_open browse/verb_playground
   check/in_parts check/incident check/input check/output check/page
   commands/matrix_text commands/verb_doctor commands/verb_manual
-  commands/verb_scoreboard commands/verb_version input/plug_in libraries/files
+  commands/verb_version input/plug_in libraries/files
   libraries/other_version libraries/terminal_table output/exports output/folder output/guard
-  output/manifest output/signature output/staging scaffold/install_location support/descriptor
+  output/manifest output/result_names output/staging scaffold/install_location support/descriptor
   support/memory_pressure support/spread support/workflow_filter)
 lockstep_unity_group(cli check/follow output/file support/complaint support/interrupt
   support/out_of_memory)
@@ -181,8 +181,7 @@ lockstep_unity_group(cli grammar/command grammar/check_command grammar/compare_c
   grammar/debug_commands grammar/search_commands grammar/setup_commands grammar/shared_options
   grammar/start_commands grammar/test_commands grammar/values)
 lockstep_unity_group(cli catalog/catalog help/completion help/content help/layout help/man_page
-  help/verb_help input/aliases input/unknown_name reference/catalog_pages reference/command_pages
-  reference/file_formats_page reference/markdown reference/pages)
+  help/verb_help input/unknown_name)
 lockstep_unity_group(cli input/checkout input/project_file
   output/json_envelope scaffold/verb_init scaffold/workflow)
 
