@@ -161,11 +161,10 @@ reports::Summary summary_so_far(const Outcome& outcome) {
   if (outcome.gave_up.empty()) return summary;
   if (summary.undecided) {
     summary.title = "No violation yet";
-    summary.text = fmt::format("This preview covers the first {}.",
-                               format_rounded(outcome.stats.simulated));
+    summary.text =
+        fmt::format("This preview covers the first {}.", format_rounded(outcome.stats.simulated));
   }
-  if (summary.severity != Severity::harm)
-    summary.text += " Stop dragging to see the full run.";
+  if (summary.severity != Severity::harm) summary.text += " Stop dragging to see the full run.";
   return summary;
 }
 

@@ -11,8 +11,8 @@ std::string_view access_name(const ResourceEvent& event) {
   return event.access.write ? "write" : "read";
 }
 
-std::string how(const Case& judged, EvidenceList& story, const ResourceEvent& a, const ResourceEvent& b,
-                WorldTime until) {
+std::string how(const Case& judged, EvidenceList& story, const ResourceEvent& a,
+                const ResourceEvent& b, WorldTime until) {
   const Belief* of_a = belief_of(judged.record, a.access.section);
   const Belief* of_b = belief_of(judged.record, b.access.section);
   if (of_a == nullptr || of_b == nullptr) return {};

@@ -26,7 +26,8 @@ void tell_section(const Case& judged, EvidenceList& story, const ResourceEvent& 
 
 /// ": client-1's write of 3 came again ...", with what let it in; empty when no old write came.
 /// `lost`: where it is known which writes met, it is one of them.
-std::string how_a_copy_came(const Case& judged, EvidenceList& story, const LostUpdate* lost = nullptr) {
+std::string how_a_copy_came(const Case& judged, EvidenceList& story,
+                            const LostUpdate* lost = nullptr) {
   if (judged.scenario.resource != ResourcePolicy::same_store) return {};
   const auto copy = first_late_copy(judged.scenario, judged.record);
   if (!copy) return {};

@@ -216,8 +216,8 @@ void EvidenceList::did(const Op& op) {
       op.index);
 }
 
-std::string EvidenceList::how_it_came(const Ledger& ledger, const Belief& stale, const Belief& rival,
-                               WorldTime until) {
+std::string EvidenceList::how_it_came(const Ledger& ledger, const Belief& stale,
+                                      const Belief& rival, WorldTime until) {
   const Grant* lost_grant = ledger.of(stale);
   const Grant* second = ledger.of(rival);
   if (second == lost_grant) second = nullptr;

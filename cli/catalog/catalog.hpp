@@ -20,7 +20,7 @@ struct Entry {
   std::string summary;
   std::vector<Fact> facts{};
   std::vector<Parameter> parameters{};
-  std::string product{};     // only for locks
+  std::string product{};  // only for locks
 
   /// Whether the name, summary, product, libraries or source mention the word.
   bool matches(std::string_view word) const;

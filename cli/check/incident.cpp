@@ -198,8 +198,8 @@ class IncidentPrinter {
     const SourceFile& source = incident_.checked.recorded.sources[at.file];
     const std::string who = op.owner.empty() ? fmt::format("process {}", op.process) : op.owner;
     const std::string when = times_.are_known() ? times_(op.time) + "  " : std::string();
-    out_ << fmt::format("  {}{} {}, {}:{}\n", when, printable(who), what,
-                        printable(source.path), to_text(at));
+    out_ << fmt::format("  {}{} {}, {}:{}\n", when, printable(who), what, printable(source.path),
+                        to_text(at));
     if (at.line == 0) return;
     const std::string text = source_line(source, at);
     if (text.size() < 3) return;  // only the opening brace of an object
@@ -235,10 +235,9 @@ class IncidentPrinter {
       out_ << fmt::format("too close to tell: {}, and\n  {}\n", why, near);
       return;
     }
-    out_ << fmt::format(
-        "no two clients held a lock at once: {} of {}\n",
-        counted(all.holds + incident_.checked.discarded.holds, "acquisition"),
-        counted(all.locks + incident_.checked.discarded.locks, "lock"));
+    out_ << fmt::format("no two clients held a lock at once: {} of {}\n",
+                        counted(all.holds + incident_.checked.discarded.holds, "acquisition"),
+                        counted(all.locks + incident_.checked.discarded.locks, "lock"));
     if (closest && times_.are_known()) out_ << fmt::format("  closest handover: {}\n", near);
   }
 

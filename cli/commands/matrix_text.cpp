@@ -77,8 +77,7 @@ std::string faults_by_result(const MatrixPage& matrix, const Terminal& terminal)
   constexpr std::size_t indent = 22;
   std::string text;
   for (const MatrixPageRow& row : matrix.rows) {
-    std::map<std::pair<Severity, std::string>, std::vector<std::string>, std::greater<>>
-        groups;
+    std::map<std::pair<Severity, std::string>, std::vector<std::string>, std::greater<>> groups;
     for (std::size_t i = 0; i < matrix.columns.size(); ++i) {
       const Remark cell = grid_cell(row.cell(i));
       groups[{cell.severity, cell.text}].push_back(matrix.columns[i].name);
@@ -86,10 +85,9 @@ std::string faults_by_result(const MatrixPage& matrix, const Terminal& terminal)
     text += terminal.paint(row.lock, "1") + "\n";
     for (const auto& [result, faults] : groups) {
       const std::string names = fmt::format("{}", fmt::join(faults, ", "));
-      text += fmt::format(
-          "  {}{}\n",
-          colored_cell({result.first, padded(result.second, indent - 2)}, terminal),
-          wrapped(names, indent, terminal.width));
+      text += fmt::format("  {}{}\n",
+                          colored_cell({result.first, padded(result.second, indent - 2)}, terminal),
+                          wrapped(names, indent, terminal.width));
     }
   }
   return text;

@@ -13,8 +13,8 @@ Checked<ExitCode> check_awaits(const CheckAwaitsRequest& request, const VerbCont
   if (!text) return bad_file(request.file, {}, text.error());
   const auto found = cpp_source::miscompiled_awaits_in_unit(*text);
   for (const cpp_source::MiscompiledAwait& one : found) {
-    context.terminal.err << fmt::format("{}:{}: error: {}\n", printable(one.file),
-                                        one.line, one.what);
+    context.terminal.err << fmt::format("{}:{}: error: {}\n", printable(one.file), one.line,
+                                        one.what);
   }
   return found.empty() ? ExitCode::met : ExitCode::violation;
 }

@@ -79,8 +79,8 @@ void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
   terminal.out << fmt::format(
       "\nReports  {}/timeline.html\n         {}/timeline.html\n\n"
       "{} without fencing, {} with it (exit {}): the demo {} as expected\n",
-      printable(unfenced.folder), printable(fenced.folder), result(unfenced),
-      result(fenced), static_cast<int>(code), code == ExitCode::met ? "ran" : "did not run");
+      printable(unfenced.folder), printable(fenced.folder), result(unfenced), result(fenced),
+      static_cast<int>(code), code == ExitCode::met ? "ran" : "did not run");
 }
 
 void tell_json(const std::vector<Act>& acts, Terminal& terminal) {

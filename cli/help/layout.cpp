@@ -41,8 +41,8 @@ std::string align_terms(const std::vector<Term>& terms, std::size_t column, std:
   std::string out;
   for (const Term& term : terms) {
     const bool fits = columns(term.name) + name_margins <= column;
-    out += fits ? padded("  " + term.name, column)
-                : fmt::format("  {}\n{:{}}", term.name, "", column);
+    out +=
+        fits ? padded("  " + term.name, column) : fmt::format("  {}\n{:{}}", term.name, "", column);
     out += wrap_prose(term.text, column, width) + '\n';
   }
   return out;

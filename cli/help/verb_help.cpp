@@ -55,8 +55,7 @@ std::string all_commands_help(const Terminal& terminal) {
   std::string brief_groups;
   for (const grammar::CommandGroup& group : grammar::command_groups()) {
     if (group.is_brief) {
-      const std::string names =
-          fmt::format("{}", fmt::join(names_in(group.commands), ", "));
+      const std::string names = fmt::format("{}", fmt::join(names_in(group.commands), ", "));
       brief_groups += terminal.paint(padded(group.title + ':', names_column), "1");
       brief_groups += wrapped(names, names_column, terminal.width) + '\n';
       continue;
@@ -71,8 +70,8 @@ std::string all_commands_help(const Terminal& terminal) {
 
 std::string command_help(const grammar::Command& command, const Terminal& terminal) {
   std::string out = help_header(command.summary, help::usage_of(command), terminal);
-  out += help::format_sections(
-      {help::Section{"", command.description}, help::Section{"Examples"}}, terminal);
+  out += help::format_sections({help::Section{"", command.description}, help::Section{"Examples"}},
+                               terminal);
   for (const grammar::Example& example : command.examples) {
     out += "  # ";
     for (const char c : wrapped(example.purpose, 0, terminal.width - 4)) {

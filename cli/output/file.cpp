@@ -111,7 +111,8 @@ fs::path checksum_file_of(const fs::path& place) {
 }
 
 void record_checksum(const fs::path& place, const std::string& checksum) {
-  if (::setxattr(place.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0) == 0) return;
+  if (::setxattr(place.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0) == 0)
+    return;
   std::error_code absent;
   fs::remove(checksum_file_of(place), absent);
   write_new_file(checksum_file_of(place).string(), checksum);

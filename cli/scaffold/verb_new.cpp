@@ -82,8 +82,7 @@ void tell(const NewRequest& request, const std::string& folder,
                                 request.what == "example" ? " --quick" : "");
     return;
   }
-  terminal.out << fmt::format("{}: {}, and a test\n", printable(folder),
-                              files.front().name);
+  terminal.out << fmt::format("{}: {}, and a test\n", printable(folder), files.front().name);
   if (terminal.quiet) return;
   std::string library = "lib" + files.front().name;
   library.replace(library.rfind('.'), std::string::npos, ".so");

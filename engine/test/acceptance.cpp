@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-
 namespace lockstep {
 
 std::string accepted_data_in(const std::string& id) {

@@ -108,8 +108,7 @@ WantedStack sender_of(const Event& event) {
   return {event.index, event.client, event.sender.thread, event.sent};
 }
 
-std::vector<WantedStack> senders_of(const std::vector<StoryStep>& steps,
-                                    const Outcome& outcome) {
+std::vector<WantedStack> senders_of(const std::vector<StoryStep>& steps, const Outcome& outcome) {
   std::vector<WantedStack> senders;
   for (const StoryStep& step : steps) {
     if (step.detail.event) {
@@ -170,8 +169,7 @@ void read_stacks_of(std::vector<WantedStack> senders, std::size_t dumps, Outcome
 
 /// The failing run may never get to the end of the window. The statements in between show which
 /// frames are only helpers.
-void read_stacks_of_window(const Diagnosis& diagnosis, Outcome& outcome,
-                           const Bounds& bounds) {
+void read_stacks_of_window(const Diagnosis& diagnosis, Outcome& outcome, const Bounds& bounds) {
   const auto is_readable = [](const auto& one) {
     return !one.second.frames.empty() || !one.second.runtime.empty();
   };
@@ -203,8 +201,7 @@ void find_source_lines(Outcome& outcome, const Bounds& bounds) {
   read_stacks_of(senders_of(steps, outcome), diagnosis->window.empty() ? dumps : 0, outcome,
                  bounds);
   read_stacks_of_window(*diagnosis, outcome, bounds);
-  const auto silence =
-      std::ranges::find(steps, StepFlag::silence, &StoryStep::flag);
+  const auto silence = std::ranges::find(steps, StepFlag::silence, &StoryStep::flag);
   if (silence == steps.end()) return;
   add_waiting_stacks(outcome, silence->who, bounds);
   for (CallStack& stack : outcome.waiting_stacks) add_source_text(stack);

@@ -19,9 +19,9 @@ struct CheckCase {
   std::string file{};     // that it is about, in the repository
   bool undecided = false;
   Duration wall{};
-  std::string remark{};              // the reason for any result other than `failure`
-  std::vector<std::string> steps{};  // what led to it, in the order of time
-  bool is_accepted = false;          // a risk that leaves the exit code alone
+  std::string remark{};                  // the reason for any result other than `failure`
+  std::vector<std::string> steps{};      // what led to it, in the order of time
+  bool is_accepted = false;              // a risk that leaves the exit code alone
   bool is_error = false;                 // it is undecided, and that fails the command
   int line = 0;                          // in `file`; 0 if it is unknown
   std::vector<SourceLine> step_lines{};  // for each of `steps`, if any is known

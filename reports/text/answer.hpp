@@ -20,10 +20,10 @@ enum class Detail : std::uint8_t { headline, brief, full };
 struct TextOptions {
   bool colour = false;
   Detail detail = Detail::full;
-  std::optional<int> exit_code{};   // without it, the text does not discuss exit codes
-  std::string reproduce{};          // a command that shows the failure again
-  std::string report{};             // the path of the HTML report
-  std::string evidence{};           // complete lines that follow those of the findings
+  std::optional<int> exit_code{};  // without it, the text does not discuss exit codes
+  std::string reproduce{};         // a command that shows the failure again
+  std::string report{};            // the path of the HTML report
+  std::string evidence{};          // complete lines that follow those of the findings
 };
 
 /// "BUG", "RISK", "PASS" or "UNKNOWN", in color.

@@ -48,8 +48,7 @@ const Event* usual_sequel_in(const EventLog& log, const Event& change) {
 
 class WaitingHistory {
  public:
-  WaitingHistory(const FailedRun& run, const Event& last,
-                 const std::vector<const Belief*>& holds)
+  WaitingHistory(const FailedRun& run, const Event& last, const std::vector<const Belief*>& holds)
       : run_(run),
         record_(run.record()),
         last_(last),

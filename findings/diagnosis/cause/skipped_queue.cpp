@@ -32,8 +32,8 @@ bool was_still_ahead(const SessionEntry& ahead, const SessionEntry& waiter, Worl
          is_later(ahead.deleted_by);
 }
 
-Cause skipped_queue_at(const FailedRun& run, const SessionEntry& waiter,
-                       const SessionEntry& ahead, WorldTime at) {
+Cause skipped_queue_at(const FailedRun& run, const SessionEntry& waiter, const SessionEntry& ahead,
+                       WorldTime at) {
   const bool enters_on_wakeup = waiter.wakeup != nullptr && waiter.wakeup->answered <= at &&
                                 (waiter.turn == nullptr || waiter.turn->sent > at);
   if (!enters_on_wakeup || !was_still_ahead(ahead, waiter, at)) return {};

@@ -82,8 +82,7 @@ std::vector<Gap> comparison_gaps(const directed::RaceResult& result, const Compa
   if (!has_result(result))
     list(scope.compares_data ? overlapping_requests : overlaps_under_invariants);
   if (result.tested_races < result.planned_races) {
-    list(fmt::format("{} of {} of requests",
-                     grouped(result.planned_races - result.tested_races),
+    list(fmt::format("{} of {} of requests", grouped(result.planned_races - result.tested_races),
                      counted(result.planned_races, "overlap")));
   }
   if (!scope.compares_data) return gaps;

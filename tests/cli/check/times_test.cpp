@@ -165,8 +165,8 @@ TEST_F(CheckTimes, ALogThatIsTooShortToShowItsEncodingAsksForIt) {
                                "2026-12-04 10:15:03 [b] \xBC\xD3\xCB\xF8 orders\n"
                                "2026-12-04 10:15:04 [a] \xBD\xE2\xCB\xF8 orders\n");
   EXPECT_THAT(lockstep_with({"check", log}).err, testing::HasSubstr("--encoding"));
-  const Ran named = lockstep_with({"check", log, "--encoding", "GBK", "--message", "take: 加锁",
-                                   "--message", "release: 解锁"});
+  const Ran named = lockstep_with(
+      {"check", log, "--encoding", "GBK", "--message", "take: 加锁", "--message", "release: 解锁"});
   EXPECT_EQ(named.code, ExitCode::violation) << named.err;
 }
 

@@ -61,9 +61,9 @@ TEST_P(HelpExamples, RunAsPrinted) {
     GTEST_SKIP() << "the playground is not built: ./dev playground builds it";
   }
   // Many examples show a lock that fails.
-  const bool may_fail = testing::Value(
-      GetParam(), testing::AnyOf("test", "sweep", "run", "check", "replay", "shrink", "exhaust",
-                                 "campaign", "libraries"));
+  const bool may_fail =
+      testing::Value(GetParam(), testing::AnyOf("test", "sweep", "run", "check", "replay", "shrink",
+                                                "exhaust", "campaign", "libraries"));
   for (const grammar::Example& example : grammar::find_command(GetParam())->examples) {
     for (const auto& [name, create] : example_inputs) {
       if (example.command.find(name) == std::string::npos) continue;

@@ -36,8 +36,9 @@ TEST(Decoding, DetectsTheEncodingOfAShortLog) {
         std::pair("блокировка получена", "CP866"), std::pair("ロックを取得しました", "CP932"),
         std::pair("ロックを取得しました", "EUC-JP"), std::pair("获取锁成功", "GBK"),
         std::pair("取得鎖成功", "BIG5"), std::pair("잠금을 획득했습니다", "CP949"),
-        std::pair("blokada założona, błąd", "CP1250"), std::pair("kilit alındı, işlem başladı", "CP1254"),
-        std::pair("блокировка 😀", "UTF-16"), std::pair("захват", "UTF-16BE")})
+        std::pair("blokada założona, błąd", "CP1250"),
+        std::pair("kilit alındı, işlem başladı", "CP1254"), std::pair("блокировка 😀", "UTF-16"),
+        std::pair("захват", "UTF-16BE")})
     EXPECT_EQ(decode_text(log_with(words, encoding)), log_with(words)) << encoding;
 }
 

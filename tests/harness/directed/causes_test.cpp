@@ -21,7 +21,7 @@ Diagnosis diagnosis_of(FakeApplication& app, const Scenario& failing) {
 
 /// The second request runs before that statement of the first one.
 Diagnosis race_before(const std::string& statement, FakeApplication& app,
-                               const std::string& server = "cache-1") {
+                      const std::string& server = "cache-1") {
   Order order{.units = {{"app-1", 1, 1, 1}, {"app-2", 2, 1, 2}}, .rivals = 1};
   order.stop = {tests::stop_before(statement, server)};
   return diagnosis_of(app, with_order(FakeApplication::scenario(), order));

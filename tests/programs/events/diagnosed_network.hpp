@@ -37,7 +37,7 @@ inline void add_experiment(Outcome& outcome, EventLog& log) {
 
 /// `outcome` may have faults, deaths and a verdict's time. It gets the events and the violation.
 inline Diagnosis diagnosis_of(TestNetwork& network, const std::string& property,
-                                       Outcome outcome = {}, bool has_experiment = true) {
+                              Outcome outcome = {}, bool has_experiment = true) {
   Record& record = outcome.record;
   const locks::InferredLocks locks = network.finish(record);
   const auto log = std::make_shared<EventLog>(network.log());
