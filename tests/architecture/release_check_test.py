@@ -13,7 +13,7 @@ from small_repository import SmallRepository
 PROJECT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(PROJECT / "tools/scripts"))
 from release_parts import (  # noqa: E402
-    FORMER_PARTS, NEEDED_BY_NO_PART, PARTS, RESULTS, SEARCHES, THREAD_TESTS, matches)
+    NEEDED_BY_NO_PART, PARTS, RESULTS, SEARCHES, THREAD_TESTS, matches)
 
 FAKE_DEV = '#!/bin/sh\necho "$*" >>build/calls\ntest ! -e "build/fail-$1"\n'
 
@@ -166,8 +166,8 @@ class Commands(SmallRepository):
                           ("long-search",), ("long-search", "asan")):
             self.assertEqual((self.dev(*arguments).returncode, self.calls()), (64, []))
 
-    def test_a_former_part_is_refused_with_a_command_that_works(self):
-        for name in *FORMER_PARTS, "accuracy", "stacks", "fuzz":
+    def test_a_long_search_is_refused_with_a_command_that_works(self):
+        for name in "accuracy", "stacks", "fuzz":
             done = self.dev("release-check", name)
             self.assertEqual(done.returncode, 64)
             suggestion = done.stderr.split("./dev ")[1].split()

@@ -19,7 +19,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import NoReturn
 
-from release_parts import FORMER_PARTS, PARTS, RESULTS, SEARCHES, Part, matches
+from release_parts import PARTS, RESULTS, SEARCHES, Part, matches
 
 LOGS = Path("build/release-check")
 EXIT_USAGE = 64
@@ -139,8 +139,6 @@ def part_named(name: str, choices: list[Part]) -> Part:
                 kind = "a part of the release check" if part in PARTS else "a long search"
                 refuse(f'"{name}" is {kind}. Run: {command_for(part)}')
             return part
-    if name in FORMER_PARTS:
-        refuse(f'the checks of "{name}" have moved. Run: ./dev release-check {FORMER_PARTS[name]}')
     refuse(f'unknown name "{name}". Choose from: {" ".join(part.name for part in choices)}')
 
 

@@ -72,8 +72,8 @@ PACKAGES = [*PRODUCT, *PLAYGROUND, *directories("tests/packages tools/container 
 CPP = ["*.[ch]", "*.[ch]pp", "*.proto", "*.cmake", "*CMakeLists.txt", *BUILD,
        *scripts("lint.sh", "tidy.py", "include_graph.py")]
 # The architecture tests read every source file, and check the pages that it cites.
-EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs formats playground"),
-              *directories("programs reports tests tools"), "README.md", "CHANGELOG.md",
+EVERYTHING = [*PRODUCT, *directories("backends bench checker data docs findings formats"),
+              *directories("playground programs reports tests tools"), "README.md", "CHANGELOG.md",
               "CONTRIBUTING.md"]
 
 MODEL_LABELS = """core env sim nemesis workloads backends checker formats findings reports harness
@@ -84,7 +84,7 @@ ACCURACY_TESTS = "Accuracy"
 # These compile or package other projects, and a sanitizer does not see our code in them.
 BUILD_TESTS = "Action|CheckerAlone|Installed|Package"
 # The suites that make the product start threads.
-THREAD_TESTS = """env.FrameMemory directed.RaceSearch harness.Compare harness.Exhaust
+THREAD_TESTS = """env.FrameMemory directed.RaceSearch harness.Exhaust
 harness.Matrix harness.NoReturn harness.Scoreboard harness.Search/EachStrategy harness.Sweep
 cli.Campaigns cli.CheckParts cli.Margins cli.SavedFindings cli.Sweep cli.TestCommand
 cli.TestOfProgram cli.TestOptions deployment.DirectedRuns""".split()
@@ -151,12 +151,3 @@ SEARCHES = [
 # No part's result depends on these files. A part that depended on RESULTS would outdate itself.
 NEEDED_BY_NO_PART = [RESULTS, ".ci/last-release", ".devcontainer/*", ".dockerignore",
                      ".editorconfig", ".gitignore"]
-
-# The parts that run the checks of a former part.
-FORMER_PARTS = {
-    "long": "models programs accuracy-sample",
-    "browser": "manual",
-    "docs": "manual",
-    "clang": "asan includes",
-    "digests": "models asan",
-}
