@@ -123,8 +123,11 @@ std::string write_scenario(const Scenario& scenario) {
   out += section_unless_empty("[programs]", assignments_of(scenario.programs, false));
   if (entry.order) out += section("[order]", assignments_of(*entry.order, false));
   if (entry.recorded) out += section("[recorded]", assignments_of(*entry.recorded, false));
-  for (const FaultEntry& fault : entry.fault_entries)
-    out += section("[[faults]]", assignments_of(fault, false));
+  for (const FaultEntry& fault : entry.fault_entries) {
+    std::vector<std::string> keys = assignments_of(fault, false);
+    if (fault.kind.empty()) keys.emplace_back("kind = \"\"");  // The key is required.
+    out += section("[[faults]]", keys);
+  }
   const toml::parse_result definition = toml::parse(scenario.programs.definition);
   if (definition && !definition.table().empty()) out += toml_text(definition.table(), "definition");
   return out;

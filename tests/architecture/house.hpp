@@ -42,6 +42,7 @@ struct PluginFolder {
   std::string folder;
   std::string table;
   std::string type;
+  std::string second_table{};
 };
 
 Source make_source(std::string path, std::string text);

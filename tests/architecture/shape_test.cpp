@@ -13,7 +13,7 @@ using testing::SizeIs;
 const std::vector<PluginFolder> plugin_folders = {
     {"backends", "backends/backend.hpp", "Backend"},
     {"workloads", "workloads/workload.hpp", "Workload"},
-    {"nemesis", "nemesis/fault_kind.hpp", "FaultKind"},
+    {"nemesis", "core/fault_table.hpp", "FaultKind", "nemesis/fault_kind.hpp"},
     {"checker/models", "checker/model.hpp", "Model"},
     {"checker/properties", "checker/property.hpp", "Property"},
     {"reports", "reports/report.hpp", "Report"},

@@ -117,7 +117,7 @@ TEST(Explanations, ThePageHasEachAssumption) {
     used.insert(why.assumption);
   }
   for (const Assumption one : all_assumptions()) {
-    EXPECT_NE(remedy_for(one), "") << reports::name_of(one);
+    EXPECT_NE(remedy_for(one), "") << name_of(one);
     EXPECT_THAT(text,
                 ::testing::HasSubstr(fmt::format("| {} | {} |\n", name_of(one), meaning_of(one))));
     used.erase(std::string(name_of(one)));

@@ -17,8 +17,6 @@
 
 namespace lockstep::tests {
 
-using reports::Source;
-
 /// Returns the first capture group of each match of `expression` in `text`.
 inline std::set<std::string> captures_in(const std::string& text, const char* expression) {
   std::set<std::string> found;

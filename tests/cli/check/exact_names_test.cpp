@@ -88,9 +88,11 @@ TEST_F(ExactNames, CollectionsAreOneLockOnlyIfTheyAreEqual) {
   EXPECT_EQ(check_keys(false, "[:job 1]", "[:job, 1]"), ExitCode::violation);
 }
 
-TEST_F(ExactNames, ANumberThatWouldBeRoundedIsRefused) {
+TEST_F(ExactNames, ANumberBeyond64BitsKeepsItsDigits) {
   EXPECT_EQ(check_keys(true, "100000000000000000000001", "100000000000000000000002"),
-            ExitCode::bad_file);
+            ExitCode::met);
+  EXPECT_EQ(check_keys(true, "100000000000000000000001", "100000000000000000000001"),
+            ExitCode::violation);
 }
 
 TEST_F(ExactNames, TheFieldsOfALogNameDifferentLocksAndOwners) {

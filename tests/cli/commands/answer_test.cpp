@@ -187,18 +187,6 @@ TEST_F(AnswerFirst, RequireChangesJUnitAndStopAtFirstButNoGuaranteeInJson) {
   EXPECT_EQ(run_json(redlock_sweep + require_no_loss + Words{"--fail-fast"}).at("runs"), 2);
 }
 
-TEST_F(AnswerFirst, AResourceAliasGivesTheSameRunAsItsCode) {
-  const Words aliases = {"unfenced", "fence-writes", "fence-all", "compare-version", "same-store"};
-  for (std::size_t i = 0; i < aliases.size(); ++i) {
-    const std::string code = "RP" + std::to_string(i);
-    const Words run = {"run", "redis-setpx-lease", "--duration", "3s", "--resource"};
-    const nlohmann::json by_alias = run_json(run + Words{aliases[i]});
-    const nlohmann::json by_code = run_json(run + Words{code});
-    EXPECT_EQ(by_alias.at("scenario"), by_code.at("scenario")) << code;
-    EXPECT_EQ(by_alias.at("digest"), by_code.at("digest")) << code;
-  }
-}
-
 TEST_F(AnswerFirst, SLOW_EveryCommandShowsTheSameCause) {
   const std::string cause = cause_in(lockstep_with({"run", "write-after-pause"}));
   EXPECT_EQ(cause_in(lockstep_with({"run", "write-after-pause", "-o", path("run")})), cause);

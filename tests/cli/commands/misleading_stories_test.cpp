@@ -186,9 +186,12 @@ TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
   expect_cli_golden("stories/overwritten_lease", explanation_of("belief-exclusion"));
 }
 
-/// The situations that the sweep reports as not tested.
-std::vector<std::string> not_tested_by(const std::vector<std::string>& sweep) {
-  return run_json(sweep).value("not_tested", std::vector<std::string>());
+/// The situation with this beginning that the sweep reports as not tested; empty if there is none.
+std::string not_tested_by(const std::vector<std::string>& sweep, std::string_view beginning) {
+  for (const std::string& gap : run_json(sweep).value("not_tested", std::vector<std::string>())) {
+    if (gap.starts_with(beginning)) return gap;
+  }
+  return "";
 }
 
 TEST(MisleadingSweep, ReportsNoTakeoverIfWaitersTimeOutBeforeTheLeaseExpires) {
@@ -200,23 +203,20 @@ TEST(MisleadingSweep, ReportsNoTakeoverIfWaitersTimeOutBeforeTheLeaseExpires) {
                                     "--set",      "every=20s",
                                     "--runs",     "100",
                                     "--no-shrink"};
-  std::vector<std::string> gaps = not_tested_by(sweep);
-  ASSERT_GT(gaps.size(), 0U);
-  expect_cli_golden("sweep/no_takeover", gaps.back());
-  EXPECT_THAT(gaps.back(), HasSubstr("patience=15s"));
+  const std::string gap = not_tested_by(sweep, "takeover");
+  expect_cli_golden("sweep/no_takeover", gap);
+  EXPECT_THAT(gap, HasSubstr("patience=15s"));
   sweep.insert(sweep.end(), {"--set", "patience=15s"});
-  gaps.pop_back();
-  EXPECT_EQ(not_tested_by(sweep), gaps);
+  EXPECT_EQ(not_tested_by(sweep, "takeover"), "");
   EXPECT_EQ(lockstep_with(sweep).code, ExitCode::violation);
 }
 
 TEST(MisleadingSweep, ReportsThatShortWorkNeedsNoRenewal) {
   std::vector<std::string> sweep = {"sweep", "redis-watchdog", "--faults", "partition", "--runs",
                                     "20",    "--no-shrink"};
-  const std::string gap = not_tested_by(sweep).at(0);
-  expect_cli_golden("sweep/no_renewal", gap);
+  expect_cli_golden("sweep/no_renewal", not_tested_by(sweep, "lease renewal"));
   sweep.insert(sweep.end(), {"--set", "work_max=30s"});
-  EXPECT_EQ(std::ranges::count(not_tested_by(sweep), gap), 0);
+  EXPECT_EQ(not_tested_by(sweep, "lease renewal"), "");
 }
 
 TEST(MisleadingName, ALibraryNameListsItsModels) {

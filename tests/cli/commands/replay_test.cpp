@@ -17,12 +17,8 @@ class Replay : public ScratchFolder {
     return path("run");
   }
 
-  /// Changes what is saved in a file.
-  void edit(const std::string& name, const std::string& from, const std::string& to) {
-    std::string text = content(path(name));
-    const std::size_t at = text.find(from);
-    ASSERT_NE(at, std::string::npos);
-    file(name, text.replace(at, from.size(), to));
+  void change_seed() {
+    file("run/scenario.toml", "seed = 2\n" + content(path("run/scenario.toml")));
   }
 };
 
@@ -44,7 +40,7 @@ TEST_F(Replay, ARunThatWasCutShortIsReplayedAsFarAsItWent) {
 
 TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {
   saved();
-  edit("run/scenario.toml", "seed = 1\n", "seed = 2\n");
+  change_seed();
   const Ran ran = lockstep_with({"replay", path("run")});
   EXPECT_EQ(ran.code, ExitCode::diverged);
   EXPECT_THAT(ran.out, StartsWith("diverged"));
@@ -53,7 +49,7 @@ TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {
 
 TEST_F(Replay, ARunThatDivergesIsStillShownStepByStep) {
   lockstep_with({"run", "write-after-pause", "-o", path("run")});
-  edit("run/scenario.toml", "seed = 1\n", "seed = 2\n");
+  change_seed();
   const Ran ran = lockstep_with({"replay", path("run")});
   EXPECT_EQ(ran.code, ExitCode::diverged);
   EXPECT_THAT(ran.out, HasSubstr("steps before the failure"));
@@ -62,7 +58,7 @@ TEST_F(Replay, ARunThatDivergesIsStillShownStepByStep) {
 TEST_F(Replay, JsonSaysWhetherItWasTheSame) {
   const std::string run = saved();
   EXPECT_THAT(lockstep_with({"replay", "--json", run}).out, HasSubstr("\"same\": true"));
-  edit("run/scenario.toml", "seed = 1\n", "seed = 2\n");
+  change_seed();
   const Ran ran = lockstep_with({"replay", "--json", run});
   EXPECT_EQ(ran.code, ExitCode::diverged);
   EXPECT_THAT(ran.out, HasSubstr("\"same\": false"));

@@ -42,8 +42,8 @@ TEST_F(SettingNames, AScenarioFileMayUseOldNames) {
     resource = "fence-all"
     lock_settings.ttl = "3s"
     faults = [{kind = "pause", targets = ["self"], step = "granted", lasts = "5s"}])";
-  EXPECT_EQ(result_of("run", file("new.toml", aliases)),
-            result_of("run", file("old.toml", old_names)));
+  const std::string first = result_of("run", file("run.toml", aliases));
+  EXPECT_EQ(result_of("run", file("run.toml", old_names)), first);
   const Ran both =
       lockstep_with({"run", file("both.toml", aliases + "\nlock_settings.lease = \"4s\"")});
   EXPECT_EQ(both.code, ExitCode::bad_file);

@@ -131,10 +131,12 @@ TEST_F(UsersFiles, DoNotIncludeAnEarlierExportButDoIncludeACopyOfIt) {
 }
 
 TEST_F(UsersFiles, DoNotIncludeAnExportWhoseChecksumLiesBesideIt) {
-  const std::string summary = file("summary.md", "a report\n");
-  file(".summary.md.lockstep-checksum", checksum_of("another report\n"));
+  const std::string name = "summary.md";
+  const std::string summary = file(name, "a report\n");
+  const std::string beside = "." + name + ".lockstep-checksum";
+  file(beside, checksum_of("another report\n"));
   EXPECT_EQ(run_with({"--export", "markdown=" + summary}).code, ExitCode::usage);
-  file(".summary.md.lockstep-checksum", checksum_of("a report\n"));
+  file(beside, checksum_of("a report\n"));
   EXPECT_EQ(run_with({"--export", "markdown=" + summary}).code, ExitCode::met);
 }
 

@@ -7,12 +7,14 @@
 
 #include "cli/output/terminal_observer.hpp"
 #include "engine/sweep/sweep_findings.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep {
 namespace {
 
 FinishedSweep five_passing_runs() {
   FinishedSweep sweep;
+  fill_defaults(sweep.options.base);
   sweep.result.runs = sweep.result.holds = 5;
   sweep.result.properties = {{"belief-exclusion", {.holds = 5, .claimed = true}}};
   return sweep;
@@ -42,6 +44,7 @@ TEST(SweepReport, ACountedViolationFailsEvenIfNoRunRepeatsIt) {
   FinishedSweep sweep = five_passing_runs();
   sweep.result.properties.push_back(
       {"no-lost-update", {.holds = 4, .violated = 1, .first_seed = 3}});
+  sweep.result.properties.back().second.tried = 5;
   std::ostringstream out;
   Terminal terminal{out, out};
   TerminalObserver observer(terminal);

@@ -21,8 +21,8 @@ Scenario read_back(const Scenario& scenario) {
   return read_scenario(write_scenario(scenario)).value().scenario;
 }
 
-std::string refusal_of(const std::string& lines) {
-  const FileResult<ScenarioFile> file = read_scenario("lock = 'deployment'\n" + lines);
+std::string refusal_of(const std::string& keys) {
+  const FileResult<ScenarioFile> file = read_scenario("lock = 'deployment'\n" + keys);
   return file ? "" : to_text(file.error().at) + " " + file.error().text;
 }
 

@@ -94,7 +94,7 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   std::vector<std::string> missing;
   unused(root, root, document, "", missing);
   EXPECT_THAT(missing, testing::UnorderedElementsAre(
-                           ".verb", ".status", ".diagnosis.window", ".diagnosis.differences",
+                           ".verb", ".diagnosis.window", ".diagnosis.differences",
                            ".diagnosis.code[] is empty", ".diagnosis.steps[].stack[] is empty",
                            ".diagnosis.steps[].surrounding",
                            ".diagnosis.steps[].first_surrounding"))

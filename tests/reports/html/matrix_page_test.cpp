@@ -54,10 +54,10 @@ TEST(MatrixPage, LinksAFailingCellToItsCounterexample) {
 TEST(MatrixPage, DescribesEachFaultInARowUnlessThereAreManyLocks) {
   MatrixPage matrix = small_matrix();
   EXPECT_THAT(matrix_page(matrix),
-              HasSubstr(R"(client-pause <span class="small">a client pauses<)"));
+              HasSubstr(R"(pause <span class="small">a client pauses<)"));
   matrix.rows.resize(5, matrix.rows[0]);
   EXPECT_THAT(matrix_page(matrix),
-              HasSubstr(R"(scope="col" title="a client pauses">client-pause<)"));
+              HasSubstr(R"(scope="col" title="a client pauses">pause<)"));
 }
 
 TEST(MatrixPage, LeavesNoCellBlank) {
