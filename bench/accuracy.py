@@ -63,7 +63,8 @@ def random_faults_find_it(lockstep: str, case: Json, directory: Path, seconds: f
     """Any violation counts, even one that `test` would call a risk."""
     arguments = case["arguments"]
     target = [] if arguments and not arguments[0].startswith("-") else ["lockstep.toml"]
-    sweep = [lockstep, "sweep", *target, *arguments, "--faults", "pause,client-crash,server-restart,connection-reset"]
+    sweep = [lockstep, "sweep", *target, *arguments,
+             "--faults", "pause,client-crash,server-restart,connection-reset"]
     sweep += ["--fault-every", "1s", "--fail-fast", "--no-shrink", "-j1", "-q"]
     return run([*sweep, "--budget", f"{round(seconds * 1000)}ms"], case, directory).returncode == 1
 

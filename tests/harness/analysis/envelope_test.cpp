@@ -26,13 +26,13 @@ TEST(Axis, ReadsFaultsAndSettingsWithTheirUnits) {
   ASSERT_TRUE(pause);
   EXPECT_EQ(pause->high, 20'000'000'000);
   EXPECT_EQ(pause->told(pause->high), "20 s");
-  const auto drift = parse_axis("drift=0..10%", base);
+  const auto drift = parse_axis("clock-drift=0..10%", base);
   ASSERT_TRUE(drift);
   EXPECT_EQ(drift->high, 100'000'000) << "parts per billion";
   EXPECT_EQ(drift->told(drift->high), "10%");
   EXPECT_TRUE(parse_axis("lease=1s..3s", base));
   EXPECT_TRUE(parse_axis("operations=1..9", base));
-  for (const char* wrong : {"pause", "pause=0", "paus=0..1s", "pause=3s..1s", "drift=0..x%",
+  for (const char* wrong : {"pause", "pause=0", "paus=0..1s", "pause=3s..1s", "clock-drift=0..x%",
                             "pause=0..10%", "lease=-1s..2s"}) {
     EXPECT_FALSE(parse_axis(wrong, base)) << wrong;
   }
@@ -93,7 +93,7 @@ Duration safe_size(const std::string& lock, Duration work, const std::string& fa
   base.lock_settings.put("lease", Duration(3s));
   base.workload_settings.put("work_max", work);
   const EnvelopeOptions options{.counts_damage = counts_damage, .seeds = 1, .columns = 1};
-  const Envelope envelope = envelope_of(base, *parse_axis("loss=0..1%", base),
+  const Envelope envelope = envelope_of(base, *parse_axis("packet-loss=0..1%", base),
                                         *parse_axis(fault + "=0..4s", base), options);
   return Duration(lines_of(envelope.columns.at(0)).at(0).safe);
 }
@@ -112,7 +112,7 @@ TEST(Envelope, APauseIsTriedJustBeforeARenewal) {
 }
 
 TEST(Envelope, AJumpIsTriedOnTheClockThatMeasuresTheLease) {
-  const Duration safe = safe_size("redis-setpx", 2s, "jump");
+  const Duration safe = safe_size("redis-setpx", 2s, "server-clock-jump");
   EXPECT_LE(safe, 1s);
   EXPECT_GT(safe, 850ms);
 }

@@ -245,11 +245,11 @@ TEST_F(Clusters, ASweepDrawsEveryKindOfFaultAmongTheServers) {
       if (fault.targets.front().starts_with("db")) drawn.insert(fault.kind + " " + fault.detail);
     }
   }
-  EXPECT_THAT(drawn,
-              testing::IsSupersetOf(
-                  {"pause ", "crash ", "power-loss ", "partition ", "partition halves",
-                   "partition bridge-among", "partition ring-among", "partition inbound", "delay ",
-                   "loss ", "clock-jump ", "clock-drift ", "slow-disk ", "process-pause x"}));
+  EXPECT_THAT(drawn, testing::IsSupersetOf({"pause ", "crash ", "power-loss ", "partition ",
+                                            "partition halves", "partition bridge-among",
+                                            "partition ring-among", "partition inbound",
+                                            "message-delay ", "packet-loss ", "clock-jump ",
+                                            "clock-drift ", "slow-disk ", "process-pause x"}));
 }
 
 /// lockstep.toml has only the cluster, whose server is that of examples/lock_server.

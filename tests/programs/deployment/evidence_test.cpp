@@ -172,7 +172,7 @@ TEST_F(StatusEvidence, SLOW_AKeyIsNamedAndItsFindingCopiesNothingFromTheProject)
 }
 
 TEST_F(StatusEvidence, APowerLossEmptiesAServerThatDoesNotSync) {
-  EXPECT_THAT(result("redis-setpx", "crash,power-loss"),
+  EXPECT_THAT(result("redis-setpx", "server-restart,power-loss"),
               AllOf(StartsWith("RISK"), HasSubstr("state-loss")));
 }
 

@@ -14,17 +14,23 @@ class WindowLines : public Deployments {
  protected:
   /// The line numbers, with the name of their file.
   std::string lines_of(const std::string& command) const {
-    const std::string app = file("app/lockstep.toml", fmt::format(R"(duration = "9s"
+    file("app/lockstep.toml", fmt::format(R"(duration = "9s"
 settle = "1s"
 services.cache = "redis"
 app = {{ command = "{}", replicas = 2 }}
 invariant = [{{ redis = "GET count", equals = 2 }}])",
-                                                                  command));
-    const nlohmann::json outcome = run_json({"run", app, "-o", path("out"), "--set", R"(order=
-jobs begin where app sends INCRBY count to cache-1
-job of app
-  stops before app sends SET count to cache-1
-  meanwhile job of app)"});
+                                          command));
+    const std::string order = file("app/order.toml", R"(lock = "deployment"
+clients = 2
+duration = "9s"
+programs.file = "lockstep.toml"
+[order]
+jobs_begin_at = [{ program = "app", sends = "INCRBY count", to = "cache-1" }]
+units = [
+  { node = "app", stops_before = { program = "app", sends = "SET count", to = "cache-1" } },
+  { node = "app", meanwhile = true },
+])");
+    const nlohmann::json outcome = run_json({"run", order, "-o", path("out")});
     std::string lines;
     for (const nlohmann::json& end : outcome.at("diagnosis").at("window"))
       lines += fmt::format(

@@ -71,7 +71,7 @@ test("shrink, odds, envelope", () => {
   prints("shrink", "pause/scenario.toml", "-o", "small");
   valid("verbs.schema.json", JSON.parse(written("small/shrink.json")));
   prints("odds", "write-after-pause", "--futures", "4");
-  prints("envelope", "redis-setpx-lease", "--x", "pause=0..20s", "--y", "drift=0..10%",
+  prints("envelope", "redis-setpx-lease", "--x", "pause=0..20s", "--y", "clock-drift=0..10%",
     "--runs", "1", "--columns", "3", "-o", "map");
   valid("verbs.schema.json", JSON.parse(written("map/envelope.json")));
 });
