@@ -7,6 +7,7 @@
 #include "core/sorting.hpp"
 #include "engine/resolved_scenario.hpp"
 #include "engine/sweep/sweep_report.hpp"
+#include "findings/diagnosis/severity.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
@@ -99,6 +100,22 @@ bool adopt(Finding& finding, const ExplainedRun& run) {
   return true;
 }
 
+/// A finding describes one run. Its headline must not deny the damage that other runs have shown.
+void mention_other_damage(std::vector<Finding>& findings, const FinishedSweep& sweep) {
+  std::vector<std::string> violated;
+  for (const auto& [name, count] : sweep.result.properties) {
+    if (count.violated > 0) violated.push_back(name);
+  }
+  const std::string damage = worst_harm(violated);
+  if (damage.empty()) return;
+  for (Finding& finding : findings) {
+    if (!has_run(finding) || !worst_harm(violated_by(finding.run)).empty()) continue;
+    std::string& result = finding.diagnosis.result;
+    result = fmt::format("{}; {} in other runs", result.substr(0, result.rfind("; no ")),
+                         violation_label(damage));
+  }
+}
+
 std::string minimal_case_text(const ShrunkRun& shrunk) {
   const Shrunk& small = shrunk.small;
   const std::string text =
@@ -160,6 +177,7 @@ InvestigatedSweep investigate(const FinishedSweep& sweep, const SweepInvestigati
     if (std::optional<Finding> unrepeated = unrepeated_violation(sweep)) findings = {*unrepeated};
   }
   name_findings(findings);
+  mention_other_damage(findings, sweep);
   for (Finding& finding : findings) {
     const std::uint64_t errors =
         finding.run.failure.empty() ? result.program_errors : result.failures;
