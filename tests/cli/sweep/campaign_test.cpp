@@ -28,10 +28,11 @@ class Campaigns : public ScratchFolder {
     return lockstep_with(args);
   }
 
+  /// Suggested commands contain the file's path, which is written as "FILE".
   std::string shown(const std::string& file) {
     const Ran ran = lockstep_with({"campaign", path(file), "--json"});
     EXPECT_EQ(ran.err, "");
-    return ran.out;
+    return joined_by(split_at(ran.out, path(file)), "FILE");
   }
 };
 
@@ -132,6 +133,9 @@ TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
 TEST_F(Campaigns, DamageFailsAlthoughTheLockNeverPromisedOtherwise) {
   sweep("a.sqlite");
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
+  EXPECT_EQ(told.code, ExitCode::violation);
+  EXPECT_THAT(told.out, HasSubstr("Rate        updates lost in "));
+  // The smallest failing run loses no update, but others do.
   expect_cli_golden("campaign/properties", paragraphs_in(told.out).front());
 }
 
@@ -175,7 +179,11 @@ TEST_F(Campaigns, AFileThatIsThereIsNotTakenForAnother) {
   EXPECT_THAT(again.err, HasSubstr("--resume"));
   const Ran other = sweep("a.sqlite", {"--resume", "--set", "lease=9s"});
   EXPECT_EQ(other.code, ExitCode::bad_file);
-  EXPECT_THAT(other.err, HasSubstr("`lease = \"10s\"`, not `lease = \"9s\"`"));
+  EXPECT_THAT(other.err, HasSubstr("it lacks `lease = \"9s\"`"));
+  sweep("b.sqlite", {"--set", "lease=8s"});
+  EXPECT_THAT(sweep("b.sqlite", {"--resume", "--set", "lease=9s"}).err,
+              HasSubstr("it has `lease = \"8s\"`, not `lease = \"9s\"`"));
+  EXPECT_THAT(sweep("b.sqlite", {"--resume"}).err, HasSubstr("it also has `lease = \"8s\"`"));
   EXPECT_EQ(lockstep_with({"sweep", "redis-setpx", "--resume"}).code, ExitCode::usage);
 }
 
