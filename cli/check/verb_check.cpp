@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <sstream>
 
@@ -165,11 +166,20 @@ std::optional<Gap> gap_of_check(const LoggedIncident& incident, Status found) {
   return std::nullopt;
 }
 
+/// The headline has no room for directories or many names. The evidence lists the whole paths.
+std::string subject_of_check(const std::vector<std::string>& files) {
+  if (files.size() > 2) return counted(files.size(), "file");
+  std::string names;
+  for (const std::string& file : files)
+    names += (names.empty() ? "" : ", ") + std::filesystem::path(file).filename().string();
+  return names;
+}
+
 /// A history shows no fault that could excuse a violation, so each one is a bug. If there is a gap,
 /// this sets the judgement's status to unknown.
 TestReport report_of_check(LoggedIncident& incident, Judgement& judgement) {
   incident.settle_skew();
-  TestReport report{.subject = incident.checked.names(),
+  TestReport report{.subject = subject_of_check(incident.checked.request.files),
                     .can_accept_risks = false,
                     .verb = "check",
                     .operations = totals_of(incident, judgement).operations};
