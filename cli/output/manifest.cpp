@@ -32,12 +32,12 @@ std::optional<ManifestChecksums> read_manifest(const fs::path& directory) {
 Ownership ownership_by_manifest(const fs::path& file, const ManifestChecksums& manifest) {
   const std::string name = file.filename().string();
   if (name == manifest_name) return Ownership::generated;
+  // `--junit DIR/junit.xml` writes its file after the manifest, with a checksum of its own.
+  if (name == "junit.xml" && check_overwrite(file.string())) return Ownership::generated;
   if (const auto listed = manifest.find(name); listed != manifest.end()) {
     return checksum_of_file(file) == listed->second ? Ownership::generated : Ownership::edited;
   }
-  // `--junit DIR/junit.xml` adds its file after the manifest is written.
-  const bool added = name == "junit.xml" && check_overwrite(file.string()).has_value();
-  return added ? Ownership::generated : Ownership::foreign;
+  return Ownership::foreign;
 }
 
 /// A campaign's page suggests commands that write these directories. They describe its failures,
