@@ -58,9 +58,8 @@ void add_advice(const RunRequest& request, const NamedScenario* saved, const Ver
     if (!saved->fixed) {
       report.facts.push_back(story_fact("Background", about.story));
     } else {
-      const Fact::Kind kind = status == TestStatus::pass ? Fact::Kind::text : Fact::Kind::detail;
-      report.facts.push_back(story_fact("Fixed bug", about.cause, kind));
-      report.facts.push_back(story_fact("Its fix", about.fix, kind));
+      report.facts.push_back(story_fact("Fixed bug", about.cause, Fact::Kind::text));
+      report.facts.push_back(story_fact("Its fix", about.fix, Fact::Kind::text));
       if (exit_code_of(status) == ExitCode::violation)
         report.facts.push_back({"Note", note_on_fix(*saved, run.outcome)});
     }

@@ -31,7 +31,8 @@ RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& backgro
     const bool is_bug = background.finding == FindingKind::bug;
     const std::string result = diagnosis->result.substr(0, diagnosis->result.find(';'));
     original_.summary = {is_bug ? Severity::harm : Severity::warning, false,
-                         is_bug ? "BUG" : "RISK", sentence_case(result) + ". " + diagnosis->cause};
+                         is_bug ? "BUG" : "RISK",
+                         sentence_case(result) + ". " + original_.summary.text};
   }
   if (!background.fixed_outcome) return;
   fixed_.emplace(Run{summarize(*background.fixed_outcome),

@@ -77,26 +77,30 @@ TEST_F(Run, AnExpectedViolationThatIsNotFoundExitsWith1) {
   EXPECT_EQ(run({"--expect", "violation"}).code, ExitCode::violation);
 }
 
+std::string below_evidence(const std::string& report) {
+  return report.substr(report.find("\nRisks ") + 1);
+}
+
 TEST_F(Run, ASavedScenarioFailsOnItsDamageAndItsFixSaysWhyItStillFails) {
   const Ran bug = lockstep_with({"run", "ninety-second-packet"});
   EXPECT_EQ(bug.code, ExitCode::violation);
-  expect_cli_golden("run/exit_code_of_bug", paragraphs_in(bug.out).back());
+  expect_cli_golden("run/exit_code_of_bug", below_evidence(bug.out));
   const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
   EXPECT_EQ(fixed.code, ExitCode::violation);
-  expect_cli_golden("run/exit_code_of_fix", paragraphs_in(fixed.out).back());
+  expect_cli_golden("run/exit_code_of_fix", below_evidence(fixed.out));
 }
 
 TEST_F(Run, AFixIsNotSaidToWorkWhereThatIsUndecided) {
   const Ran cut = lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290"});
   EXPECT_EQ(cut.code, ExitCode::violation);
-  expect_cli_golden("run/undecided_fix", paragraphs_in(cut.out).back());
+  expect_cli_golden("run/undecided_fix", below_evidence(cut.out));
 }
 
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {
   expect_cli_golden(
       "run/unknown_names",
       lockstep_with({"run", "write-after-pauze"}).err + lockstep_with({"run", "redis-setpz"}).err +
-          usage_error({"--faults", "gc_pauze"}) + usage_error({"--workload", "countr"}) +
+          usage_error({"--faults", "pauze"}) + usage_error({"--workload", "countr"}) +
           usage_error({"--set", "leese=10s"}) + usage_error({"--resource", "RP7"}) +
           usage_error({"--clinets", "3"}));
 }
@@ -162,7 +166,7 @@ class ScenarioFiles : public ScratchFolder {
 TEST_F(ScenarioFiles, AnUnknownFaultIsShownInItsLine) {
   expect_cli_golden("run/unknown_fault_in_file", error_of("lock = \"redis-setpx\"\n"
                                                           "[[faults]]\n"
-                                                          "kind = \"gc_pauze\"\n"
+                                                          "kind = \"pauze\"\n"
                                                           "targets = [\"client-1\"]\n"
                                                           "at = \"1s\"\n"));
 }
@@ -179,7 +183,7 @@ TEST_F(ScenarioFiles, ANegativeLeaseIsPlaced) {
 TEST_F(ScenarioFiles, AnUnknownNodeIsPlaced) {
   EXPECT_THAT(error_of("lock = \"redis-setpx\"\n[[faults]]\nkind = \"pause\"\n"
                        "targets = [\"client-77\"]\nat = \"1s\"\n"),
-              HasSubstr(at(":4:11\n")));
+              HasSubstr(at(":4:12\n")));
 }
 
 TEST_F(ScenarioFiles, WhatIsNotTomlIsPlaced) {
