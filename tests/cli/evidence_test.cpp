@@ -111,7 +111,7 @@ TEST_F(ProgramEvidence, ASweepAndItsCampaignQuoteAWorkerThatFailsAndContinues) {
       file("w.sh", R"(echo '{"holds": "job"}'; echo 'disk is full'; exit 1)");
   const Ran sweep = lockstep_with({"sweep", worker, "-c", "1", "-d", "3s", "--faults", "none",
                                    "--runs", "2", "--campaign", path("c.sqlite")});
-  EXPECT_EQ(sweep.code, ExitCode::met);
+  EXPECT_EQ(sweep.code, ExitCode::violation);
   EXPECT_THAT(sweep.out, testing::HasSubstr("disk is full"));
   EXPECT_THAT(lockstep_with({"campaign", path("c.sqlite")}).out,
               testing::HasSubstr("disk is full"));

@@ -28,7 +28,7 @@ TEST_F(Program, IsRunSavedAndReplayed) {
   const std::string worker = file("worker.sh", both_at_once);
   const Ran ran = lockstep_with({"run", worker, "--service", "none", "-o", path("out")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, testing::StartsWith("RISK  "));
+  EXPECT_THAT(ran.out, testing::StartsWith("BUG  "));
   EXPECT_EQ(lockstep_with({"replay", path("out")}).code, ExitCode::violation);
 }
 
@@ -43,7 +43,7 @@ TEST_F(Program, ADivergedReplayNamesTheEnvironmentVariable) {
   ::unsetenv("GEM_PATH");
   EXPECT_EQ(loose.code, ExitCode::diverged);
   EXPECT_THAT(loose.out, HasSubstr("GEM_PATH"));
-  EXPECT_EQ(fixed.code, ExitCode::met) << fixed.out << fixed.err;
+  EXPECT_EQ(fixed.code, ExitCode::violation) << fixed.out << fixed.err;
 }
 
 TEST_F(Program, ANewOneComesWithItsChecks) {
@@ -65,7 +65,7 @@ TEST_F(Program, AFailureToStartEndsTheSweepEarlyAsUndecided) {
   const std::string worker = file("worker.sh", "echo no such module >&2; exit 1\n");
   const Ran ran = lockstep_with({"sweep", worker, "--workers", "1"});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("3 of 3 runs gave up"));
+  EXPECT_THAT(ran.out, HasSubstr(": 3 runs gave up"));
   EXPECT_THAT(ran.out, testing::ContainsRegex("no\\s+such\\s+module"));
 }
 

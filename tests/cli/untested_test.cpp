@@ -31,7 +31,8 @@ TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {
   lockstep_with({"sweep", "redis-setnx", "--faults", "pause", "--runs", "5", "--no-shrink", "-o",
                  path("sweep")});
   const std::string page = content(path("sweep/index.html"));
-  expect_cli_golden("sweep/page", mask_numbers(visible_text(page)));
+  const std::string text = visible_text(page);
+  expect_cli_golden("sweep/page", mask_numbers(text.substr(0, text.find("Digest"))));
 }
 
 TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {

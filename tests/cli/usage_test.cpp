@@ -84,7 +84,7 @@ TEST(Usage, AListByCommasIsOneWordAndNamesSomething) {
                      "redis-setpx", "--runs", "2", "--json", "-q"});
   EXPECT_THAT(before.out, HasSubstr("\"lock\": \"redis-setpx\""));
   EXPECT_THAT(before.out, HasSubstr("\"pause\""));
-  EXPECT_THAT(before.out, HasSubstr("\"clock-jump\""));
+  EXPECT_THAT(before.out, HasSubstr("\"server-clock-jump\""));
 }
 
 TEST(Usage, GlobalOptionsWorkBeforeTheCommand) {
@@ -97,7 +97,7 @@ TEST(Usage, EachMistakeIsNamedWithANextStep) {
   std::string errors;
   for (const char* line :
        {"--json", "--seed 1 run redlock", "run redlock --seed", "run redlock extra",
-        "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-paus",
+        "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-cras",
         "run redlock --faults default,client-crash", "run redlock --set colour=red",
         "run zk-seq --set sesion=5s", "exhaust redlock --max-faults 9", "lesson --all the-herd",
         "envelope redlock --x pause=0..1s", "completion csh"}) {

@@ -215,12 +215,13 @@ class RequestedRuns(Case):
 class JumpsOverAHiddenLease(Case):
     def finding(self, *jumps, program="hidden_renewer.py"):
         """Each jump has its seconds after the first grant, and its size in seconds."""
-        scenario = f"""schema_version = 1
+        scenario = f"""schema_version = 2
             lock = "program"
-            workload = "program"
             clients = 2
             duration = "4s"
-            lock_settings = {{ command = "/usr/bin/python3 -S {program}", lease = "2s" }}"""
+            lock_settings.lease = "2s"
+            programs.command = "/usr/bin/python3 -S {program}"
+            """
         for after, size in jumps:
             scenario += f"""
                 [[faults]]

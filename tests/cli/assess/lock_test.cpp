@@ -67,7 +67,7 @@ TEST_F(TestCommand, AcceptingOneRiskLeavesTheOthersOpen) {
   }
 }
 
-TEST_F(TestCommand, SLOW_ThePauseRiskCanBeAcceptedAsGcPause) {
+TEST_F(TestCommand, SLOW_AnAcceptedRiskComesLast) {
   const nlohmann::json result = run_json(test_of({"redis-setpx", "--accept", "pause"}));
   EXPECT_EQ(result.at("findings").back().at("id"), "pause");
   EXPECT_EQ(result.at("findings").back().at("accepted"), true);

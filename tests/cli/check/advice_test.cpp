@@ -24,11 +24,11 @@ class CheckAdvice : public ScratchFolder, public testing::WithParamInterface<Wor
     return file(host + " 1.log", text + "2026-12-04 10:16:00.000 INFO [main] idle\n");
   }
 
-  /// Runs the last line of the output as a shell would split it.
+  /// Runs the suggested command as a shell would split it.
   static Ran paste(const std::string& output) {
-    const std::vector<std::string> lines = split_at(output, "\n");
+    const std::string command = substrings_between(output, "correctly, run:\n", "\n").at(0);
     wordexp_t split{};
-    EXPECT_EQ(::wordexp(lines.at(lines.size() - 2).c_str(), &split, WRDE_NOCMD), 0) << output;
+    EXPECT_EQ(::wordexp(command.c_str(), &split, WRDE_NOCMD), 0) << output;
     const std::vector<std::string> words(split.we_wordv + 1, split.we_wordv + split.we_wordc);
     ::wordfree(&split);
     return lockstep_with(words);

@@ -120,7 +120,9 @@ TEST_F(AnswerFirst, SLOW_QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
     const Ran brief = lockstep_with(args);
     const Ran quiet = lockstep_with(args + Words{"-q"});
     const Ran verbose = lockstep_with(args + Words{"-v"});
-    EXPECT_EQ(quiet.out + quiet.err, first_line(brief.out) + "\n");
+    // Only the quiet output never wraps the headline.
+    EXPECT_EQ(quiet.out + quiet.err,
+              first_line(joined_by(split_at(brief.out, "\n      "), " ")) + "\n");
     EXPECT_EQ(first_line(verbose.out), first_line(brief.out));
     EXPECT_THAT(verbose.out, HasSubstr("\nDigest "));
     EXPECT_THAT(brief.out, Not(HasSubstr("service-exclusion")));

@@ -49,7 +49,7 @@ TEST_F(ShrinkVerb, ASweepHandsBackTheSmallest) {
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(content(path("found/shrink.json")), HasSubstr("\"minimal\": true"));
   EXPECT_THAT(content(path("found/scenario.toml")), HasSubstr("clients = 2"));
-  EXPECT_THAT(ran.out, HasSubstr("Minimal case: 2 clients"));
+  EXPECT_THAT(ran.out, HasSubstr("Shrunk to   2 clients"));
 }
 
 class OddsVerb : public ScratchFolder {};

@@ -114,7 +114,7 @@ TEST_F(NewProject, TouchesNothingButItsOwnFolder) {
 }
 
 TEST_F(NewProject, MayBeCalledByAWordOfTheLanguageOrItsLibrary) {
-  for (const auto& [what, name] : {std::pair("lock", "class"), std::pair("fault", "pause"),
+  for (const auto& [what, name] : {std::pair("lock", "class"), std::pair("fault", "sleep"),
                                    std::pair("workload", "int"), std::pair("model", "co-await")}) {
     EXPECT_EQ(lockstep_with({"new", what, name, "-o", path(name), "-q"}).code, ExitCode::met);
     std::string snake = name;
@@ -149,7 +149,8 @@ TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {
   const std::string pipeline = content(path("mine/.github/workflows/lockstep.yml"));
   EXPECT_THAT(pipeline, HasSubstr("/lockstep@v" + version));
   EXPECT_THAT(pipeline, HasSubstr("lockstep-" + version + "-linux-x86_64.tar.gz"));
-  EXPECT_THAT(pipeline, HasSubstr("lockstep test --plugin build/libmine.so mine"));
+  EXPECT_THAT(pipeline, HasSubstr("run: lockstep test "));
+  EXPECT_THAT(content(path("mine/lockstep.toml")), HasSubstr("plugin = \"build/libmine.so\""));
 }
 
 TEST_F(NewProject, OfAProgramInstallsItsPackagesBeforeItRunsLockstep) {

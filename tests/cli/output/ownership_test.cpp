@@ -44,7 +44,7 @@ TEST_F(UsersFiles, AreNotMistakenForResultsBecauseOfTheirNames) {
 TEST_F(UsersFiles, IncludeAResultThatWasEditedWithoutChangingItsSize) {
   run_into("out");
   std::string edited = content(path("out/scenario.toml"));
-  edited.replace(edited.find("seed = 1"), 8, "seed = 7");
+  edited.replace(edited.find("redis-setpx"), 11, "redis-setnx");
   file("out/scenario.toml", edited);
   const Ran ran = run_into("out");
   EXPECT_EQ(ran.code, ExitCode::usage);

@@ -164,7 +164,8 @@ TEST_F(Pages, AMatrixCellHasTheSeverityOfItsPage) {
                  path("matrix")});
   ASSERT_THAT(content(path("matrix/cell.sem-zset-lua.server-clock-forward.html")),
               HasSubstr("class=\"tag harm\""));
-  EXPECT_THAT(content(path("matrix/index.html")), HasSubstr("J+.html\"><i class=\"cell harm\">"));
+  EXPECT_THAT(content(path("matrix/index.html")),
+              HasSubstr("server-clock-forward.html\"><i class=\"cell harm\">"));
 }
 
 TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheWordsItShows) {
@@ -176,9 +177,11 @@ TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheWordsItShows) {
 
 TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrReplayed) {
   const std::string name = "money-vanishes-politely";
-  const auto cause_in = [](const Ran& ran) { return paragraphs_in(ran.out).at(1); };
+  const auto cause_in = [](const Ran& ran) {
+    return substrings_between(ran.out, "\nCause  ", "\nFix  ").at(0);
+  };
   const std::string cause = cause_in(lockstep_with({"run", name, "-o", path("out")}));
-  EXPECT_THAT(cause, testing::StartsWith("Cause"));
+  EXPECT_THAT(cause, HasSubstr("client-1"));
   EXPECT_EQ(cause_in(lockstep_with({"replay", name})), cause);
   EXPECT_EQ(cause_in(lockstep_with({"replay", path("out")})), cause);
 }

@@ -9,6 +9,7 @@
 
 #include "harness/campaign/campaign_file.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -87,7 +88,8 @@ TEST_F(KilledCampaign, SLOW_HoldsTheRowsOfOneThatWasNot) {
   const Ran killed = lockstep_with({"campaign", path("killed"), "--json"});
   const Ran whole = lockstep_with({"campaign", path("whole"), "--json"});
   EXPECT_THAT(whole.out, testing::HasSubstr("\"runs\": " + std::to_string(seeds)));
-  EXPECT_EQ(killed.out, whole.out);
+  // The suggested commands name the file.
+  EXPECT_EQ(joined_by(split_at(killed.out, path("killed")), path("whole")), whole.out);
 }
 
 }  // namespace
