@@ -106,8 +106,8 @@ Scenario aimed_scenario(const Backend& backend, const FaultClass& fault_class,
     work.put("think_max", random.scale_between(1ms, 20ms));
     work.put("operations", std::int64_t{4});
   }
-  if (circumstances.clocks_apart) aim::set_clocks_apart(scenario, random);
   if (circumstances.given) circumstances.given(scenario);
+  if (circumstances.clocks_apart) aim::set_clocks_apart(scenario, random);
   fault_class.aim(scenario, backend, random);
   return scenario;
 }

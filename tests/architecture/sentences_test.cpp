@@ -14,8 +14,8 @@ bool is_a_sentence(const std::string& member, const std::string& folder) {
   static const std::regex of_others(
       R"((explanation|headline|change|(evidence|entry|fault|span)\.text)$)");
   static const std::regex of_reports(R"((\.|->)(text|why|harm|mark|summary|advice|drawn)$)");
-  static const std::set<std::string> readers_of_reports = {
-      "checker", "harness", "nemesis", "sdk", "engine", "cli", "playground"};
+  static const std::set<std::string> readers_of_reports = {"checker", "harness", "nemesis",   "sdk",
+                                                           "engine",  "cli",     "playground"};
   return std::regex_search(member, of_others) ||
          (readers_of_reports.contains(folder) && std::regex_search(member, of_reports));
 }

@@ -121,13 +121,13 @@ def purpose_of(name, rule):
 class Profile(unittest.TestCase):
     def test_the_example_worker_loses_an_update_under_a_pause(self):
         output, _ = run_under(PROFILE, LOCKSTEP, "run", "pause.toml")
-        self.assertRegex(output, r"(?s)\AFAIL .*<- \d+ updates? lost")
+        self.assertRegex(output, r"(?s)\ARISK .*<- \d+ updates? lost")
 
     @slow
     def test_a_sweep_finishes_if_proc_is_masked(self):
         output, _ = run_under(PROFILE, LOCKSTEP, "sweep", "pause.toml", "--runs", "3", "-j", "1",
                               "--no-shrink", MASK_PROC="1")
-        self.assertRegex(output, r"\AFAIL .*updates lost in 3 of 3 runs")
+        self.assertRegex(output, r"\ARISK .*updates lost in 3 of 3 runs")
 
     def test_nodes_are_fully_isolated(self):
         facts, output = facts_under(PROFILE)

@@ -50,6 +50,16 @@ std::string violated_guarantees(const std::string& lock, std::uint64_t seed) {
   return all;
 }
 
+TEST(DefaultFaults, HitOnlyTheClientsThatTheUserAskedFor) {
+  DrawOptions options;
+  options.base.clients = 2;
+  options.given = {"clients"};
+  options.faults = {std::string(default_faults_name)};
+  fill_defaults(options.base);
+  for (std::uint64_t seed = 1; seed <= 200; ++seed)
+    EXPECT_TRUE(problems_of(draw(options, seed)).empty()) << seed;
+}
+
 TEST(DefaultFaults, AHolderEvictedByItsOwnDuplicatedAcquireIsNoViolation) {
   EXPECT_EQ(violated_guarantees("sem-zset-lua", 21692), "");
 }
