@@ -150,6 +150,8 @@ bool of_another_sort(BreachKind kind) {
 
 std::optional<Incident> find_incident(const Record& record, const Verdict& verdict) {
   if (!verdict.at || of_another_sort(verdict.breach.kind)) return std::nullopt;
+  // A run in another process returns its verdicts without the holds that they point to.
+  if (record.beliefs.empty()) return std::nullopt;
   auto incident = by_breach(record, verdict);
   if (!incident) incident = by_effect(record, *verdict.at);
   if (!incident) incident = by_belief(record, *verdict.at);
