@@ -36,7 +36,9 @@ std::vector<std::string> pages_where(bool (*predicate)(const std::string& page))
   for (const std::string directory : {"docs", "tests/released"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / directory)) {
       const std::string path = entry.path().lexically_relative(root).string();
-      if (path.ends_with(".md")) found.push_back(path);
+      // A page below a release's own README was written by that release, with its commands.
+      const bool is_stored = path.starts_with(released) && std::ranges::count(path, '/') > 3;
+      if (path.ends_with(".md") && !is_stored) found.push_back(path);
     }
   }
   std::erase_if(found, [&](const std::string& page) { return !predicate(read_file(root / page)); });

@@ -49,22 +49,19 @@ class Pasted : public testing::Test {
     return text.substr(from, end - from);
   }
 
-  /// The command in the failure of one property.
-  static std::string command_in(const std::string& junit, const std::string& property) {
-    const std::size_t at = junit.find("<testcase name=\"" + property + "\"");
+  /// The command in the failure of one finding.
+  static std::string command_in(const std::string& junit, const std::string& finding) {
+    const std::size_t at = junit.find("<testcase name=\"" + finding + "\"");
     if (at == std::string::npos) return "exit 99  # there is no such case";
-    const std::size_t from = junit.find("\">", junit.find("<failure", at)) + 2;
-    return junit.substr(from, junit.find('<', from) - from);
+    return after("Reproduce: ", junit.substr(at, junit.find("</failure>", at) - at));
   }
 
  private:
   fs::path folder_;
 };
 
-/// `run` lists the failed property, and `replay` of a saved run exits with 0 if it repeats.
 void expect_two_holders(const Said& seen) {
-  const bool was_compared = seen.text.find("reproduced: digest") != std::string::npos;
-  EXPECT_EQ(seen.code, was_compared ? 0 : 1) << seen.text;
+  EXPECT_EQ(seen.code, 1) << seen.text;
   EXPECT_THAT(seen.text, HasSubstr("two clients thought they held the lock"));
 }
 
@@ -76,7 +73,7 @@ TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
   const Said swept = type(sweep + " --junit junit.xml");
   EXPECT_EQ(swept.code, 1) << swept.text;
   expect_two_holders(type(after("Reproduce  ", swept.text)));
-  expect_two_holders(type(command_in(content("junit.xml"), "belief-exclusion")));
+  expect_two_holders(type(command_in(content("junit.xml"), "risk/pause")));
 }
 
 TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
@@ -86,7 +83,7 @@ TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
       GetParam());
   EXPECT_EQ(swept.code, 1) << swept.text;
   for (const std::string& command :
-       {after("Reproduce  ", swept.text), command_in(content("junit.xml"), "belief-exclusion")}) {
+       {after("Reproduce  ", swept.text), command_in(content("junit.xml"), "risk/pause")}) {
     expect_two_holders(type(command));
   }
   EXPECT_FALSE(exists("out"));
@@ -110,11 +107,11 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   type("lockstep sweep redis-setpx --faults pause -d 20s -n 8 -q --campaign " + name);
   const Said told = type("lockstep campaign " + name);
   EXPECT_EQ(told.code, 1) << told.text;
-  const Said small = type(after("Shrink     ", told.text));
+  const Said small = type(after("Shrink      ", told.text));
   EXPECT_EQ(small.code, 1) << small.text;
   expect_two_holders(type(after("Reproduce  ", told.text)));
   EXPECT_FALSE(exists("PWNED"));
-  for (const char* label : {"Shrink     ", "Reproduce  "}) {
+  for (const char* label : {"Shrink      ", "Reproduce  "}) {
     EXPECT_THAT(after(label, told.text), testing::StartsWith("lockstep campaign " + name));
   }
 }

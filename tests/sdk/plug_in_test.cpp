@@ -33,8 +33,9 @@ TEST(PlugIn, IsFoundThroughTheEnvironment) {
 TEST(PlugIn, SLOW_EveryTemplateIsSafeInCalmAndHasAGap) {
   for (const auto& [library, fault] :
        {std::pair("template_redis", "pause"), std::pair("template_zookeeper", "pause"),
-        std::pair("template_etcd", "pause"), std::pair("template_sql", "crash"),
-        std::pair("template_raft", "pause"), std::pair("template_own_server", "crash")}) {
+        std::pair("template_etcd", "pause"), std::pair("template_sql", "server-restart"),
+        std::pair("template_raft", "pause"),
+        std::pair("template_own_server", "server-restart")}) {
     const Said calm = with_plugin(library, "sweep", "my-lock --runs 30 --faults none");
     EXPECT_EQ(calm.code, 0) << library << "\n" << calm.text;
     const std::string hunt = std::string("my-lock --runs 60 --expect violation --faults ") + fault;
@@ -187,8 +188,8 @@ TEST(Mischief, ASweepThatDivergedIsNoPassForMachinesEither) {
   EXPECT_EQ(said.code, 3) << said.text;
   std::ostringstream xml;
   xml << std::ifstream(junit).rdbuf();
-  EXPECT_THAT(xml.str(), HasSubstr("failures=\"1\" skipped=\"12\""));
-  EXPECT_THAT(xml.str(), HasSubstr("<failure message=\"two runs of seed 1 differ\">"));
+  EXPECT_THAT(xml.str(), HasSubstr("tests=\"1\" failures=\"0\" skipped=\"0\" errors=\"1\""));
+  EXPECT_THAT(xml.str(), HasSubstr("<error message=\"2 runs diverged; seed 1: two runs"));
   std::filesystem::remove(junit);
 }
 
@@ -250,7 +251,7 @@ TEST(Mischief, ALeakIsGivenUpAfterTheMemoryThatItMayUse) {
 TEST(Mischief, EndsNoEnvelope) {
   const Said measured =
       with_plugin("mischief", "envelope",
-                  "crashes --x pause=0..2s --y drift=0..10% --runs 1 --columns 2 --json -q");
+                  "crashes --x pause=0..2s --y clock-drift=0..10% --runs 1 --columns 2 --json -q");
   EXPECT_EQ(measured.code, 70) << measured.text;
   const nlohmann::json columns = json_of(measured).at("columns");
   ASSERT_EQ(columns.size(), 2U);
@@ -267,7 +268,7 @@ TEST(Mischief, IsToldByTheExitCodesOfEnvelopes) {
         std::tuple("floods --max-events 20000", 2, "gave up after 20000 events")}) {
     const Said measured = with_plugin(
         "mischief", "envelope",
-        std::string(lock) + " -d 20s --x pause=0..2s --y drift=0..10% --runs 1 --columns 1");
+        std::string(lock) + " -d 20s --x pause=0..2s --y clock-drift=0..10% --runs 1 --columns 1");
     EXPECT_EQ(measured.code, code) << measured.text;
     EXPECT_THAT(measured.text, HasSubstr(what));
     EXPECT_THAT(measured.text, HasSubstr("unknown from 0% to 10%"));

@@ -15,13 +15,9 @@ Said sweep(const std::string& arguments) {
   return with_plugin("stateful", "sweep", arguments + " --faults pause --json -q");
 }
 
-/// Returns the text of the first JSON field with this name, or "" if there is none.
+/// Returns the text of a field of the JSON result. It throws if there is none.
 std::string field(const Said& said, const std::string& name) {
-  const std::string mark = "\"" + name + "\": ";
-  const std::size_t at = said.text.find(mark);
-  if (at == std::string::npos) return {};
-  const std::size_t from = at + mark.size();
-  return said.text.substr(from, said.text.find_first_of(",\n}", from) - from);
+  return json_of(said).at(name).dump();
 }
 
 std::string seeds(int first, int runs) {
@@ -53,7 +49,6 @@ void expect_bad_seeds(const std::string& lock, int runs, const std::string& coun
                       const std::string& first) {
   const Said all = sweep(lock + seeds(1, runs));
   const std::string bad = field(all, count);
-  ASSERT_FALSE(bad.empty()) << all.text;
   ASSERT_GT(std::stoi(bad), 0) << all.text;
   ASSERT_LT(std::stoi(bad), runs / 2) << all.text;
   EXPECT_EQ(field(all, "runs"), std::to_string(runs));
