@@ -21,7 +21,7 @@ Undo pause_all_nodes(sim::World& world, Duration length) {
   const auto idle = std::make_shared<std::vector<sim::Node*>>();
   for (std::uint32_t i = 0; i < world.nodes().size(); ++i) idle->push_back(&world.node(NodeId{i}));
   for (sim::Node* node : *idle) node->pause();
-  const auto resume = [idle] {
+  auto resume = [idle] {
     for (sim::Node* node : std::exchange(*idle, {})) node->resume();
   };
   world.call_at(world.now() + std::clamp<Duration>(length, 0s, 24h * 365), resume);

@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <exception>
 
 #include "bench/scoreboard/measurement.hpp"
 #include "engine/named_scenarios.hpp"
@@ -72,7 +73,7 @@ std::string bugs_table(const std::vector<ScoreLine>& lines, const ScoreOptions& 
   for (const ScoreLine& line : lines) {
     const std::string kinds = fmt::format("{}", fmt::join(line.bug.options.faults, ", "));
     text += fmt::format("| {} | {} |", line.bug.name,
-                        line.bug.faults.empty() ? kinds : column_names(line.bug.faults));
+                        line.bug.faults.empty() ? kinds : line.bug.faults);
     for (const Score& score : line.scores) {
       text += fmt::format(" {} ({}), {} s ({}){} |",
                           at_least(score, fmt::format("{}", score.median_runs)), score.worst_runs,
@@ -126,7 +127,7 @@ int print_scoreboard(const BugChoice& choice, const ScoreOptions& options) {
 }  // namespace
 }  // namespace lockstep
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   lockstep::BugChoice choice;
   lockstep::ScoreOptions options{.strategies = lockstep::names_in(lockstep::all_strategies())};
   unsigned cpu_seconds = 10;
@@ -150,4 +151,7 @@ int main(int argc, char** argv) {
   CLI11_PARSE(app, argc, argv);
   options.most_cpu = std::chrono::seconds(cpu_seconds);
   return lockstep::print_scoreboard(choice, options);
+} catch (const std::exception& error) {
+  std::fprintf(stderr, "error: %s\n", error.what());
+  return 1;
 }

@@ -87,7 +87,7 @@ KnownBug bug_of(const ExpectedRow& row, const Backend& backend, std::vector<Wron
   KnownBug bug;
   bug.name = row.lock;
   for (const WrongCell& cell : cells) {
-    bug.faults += (bug.faults.empty() ? "" : " ") + std::string(cell.fault_class->name);
+    bug.faults += (bug.faults.empty() ? "" : ", ") + std::string(cell.fault_class->name);
   }
   bug.properties = properties_of(cells);
   bug.options.fault_every = Duration::zero();

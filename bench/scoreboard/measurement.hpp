@@ -13,7 +13,7 @@ namespace lockstep {
 /// A known bug, and where strategies look for it.
 struct KnownBug {
   std::string name;                     // of the lock, or of a saved scenario
-  std::string faults;                   // codes of fault classes, for people; may be empty
+  std::string faults;                   // names of fault classes, for people; may be empty
   DrawOptions options;                  // what happens when no fault strikes, and which faults may
   std::vector<std::string> properties;  // the violation of any of these is the bug
 };

@@ -118,7 +118,7 @@ void mention_other_damage(std::vector<Finding>& findings, const FinishedSweep& s
 
 std::string minimal_case_text(const ShrunkRun& shrunk) {
   const Shrunk& small = shrunk.small;
-  const std::string text =
+  std::string text =
       fmt::format("{} and {}, from seed {}.",
                   counted(static_cast<std::uint64_t>(small.scenario.clients), "client"),
                   counted(small.scenario.faults.size(), "fault"), shrunk.found.seed);

@@ -63,7 +63,7 @@ OrderEntry entry_of(const Order& order) {
 /// Returns why the unit cannot come next, or an empty text.
 std::string_view add_unit(const UnitEntry& unit, Order& order) {
   const std::size_t index = order.units.size();
-  order.units.push_back(unit);
+  order.units.push_back(static_cast<const OrderedUnit&>(unit));
   if (unit.node.empty() || (!unit.is_job() && (unit.load == 0 || unit.sender == 0)))
     return "needs a node, and as a request also a load and a sender";
   if (unit.prepares && (order.compared_from++ != index || order.has_stop()))
@@ -97,9 +97,9 @@ ScenarioEntry entry_of(const Scenario& scenario) {
 }
 
 Fault fault_of(const FaultEntry& entry) {
-  Fault fault = entry;
+  Fault fault = static_cast<const Fault&>(entry);
   fault.kind = kind_named(entry.kind);
-  fault.when = entry;
+  fault.when = static_cast<const Trigger&>(entry);
   if (entry.point) fault.when.step = std::string(point_prefix) + name_of(*entry.point);
   return fault;
 }
@@ -109,7 +109,7 @@ Result<Order> order_of(const OrderEntry& entry) {
     return fail(ErrorCode::invalid,
                 fmt::format("the order has more than {} units", most_ordered_units));
   }
-  Order order = entry;
+  Order order = static_cast<const Order&>(entry);
   for (const PointParts& loop : entry.loop_entries) order.loops.push_back(name_of(loop));
   for (const UnitEntry& unit : entry.unit_entries) {
     const std::string_view why = add_unit(unit, order);

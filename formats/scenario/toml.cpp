@@ -44,7 +44,7 @@ class Tables {
                       "add a line such as: lock = \"redis-setpx\"");
     }
     if (names_real_programs(entry.lock) && !table.contains("workload")) entry.workload = entry.lock;
-    file_.scenario = entry;
+    file_.scenario = static_cast<const Scenario&>(entry);
     settings(table, "lock_settings", file_.lock_settings);
     settings(table, "workload_settings", file_.workload_settings);
     check_network();

@@ -148,7 +148,9 @@ Result<void> read_recorded(const std::string& text, ProgramRun& programs) {
     return fail(ErrorCode::invalid,
                 fmt::format("line {} of the recorded requests is damaged", number));
   }
-  return checked_loads(std::move(loads)).map([&](SharedLoads all) { programs.recorded = all; });
+  return checked_loads(std::move(loads)).map([&](const SharedLoads& all) {
+    programs.recorded = all;
+  });
 }
 
 /// Each line has hashes with commas between them, a space, and the lock's name.

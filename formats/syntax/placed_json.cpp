@@ -64,7 +64,7 @@ class JsonTreeBuilder {
     constexpr int deepest = 256;
     const std::string_view token = value.raw_json_token();
     if (token.empty() || token.data() >= text_.end()) return false;
-    into.at = place_of(token.data());
+    into.at = place_of(&token.front());
     if (depth > deepest) return true;
     if (token.front() == '{') return read_table(value, into, depth + 1);
     if (token.front() == '[') return read_list(value, into, depth + 1);

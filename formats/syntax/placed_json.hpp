@@ -14,7 +14,7 @@ namespace lockstep {
 
 struct PlacedJson {
   /// A `fraction` is any number that is no 64-bit integer.
-  enum class Kind { null, flag, whole, fraction, text, list, table };
+  enum class Kind : std::uint8_t { null, flag, whole, fraction, text, list, table };
   Kind kind = Kind::null;
   Place at{};
   std::int64_t whole = 0;

@@ -36,7 +36,7 @@ std::string gzipped(std::string_view content) {
   std::string bytes;
   auto sink = boost::iostreams::back_inserter(bytes);
   boost::iostreams::gzip_compressor filter(level);
-  filter.write(sink, content.data(), std::ssize(content));
+  filter.write(sink, content.data(), static_cast<std::streamsize>(content.size()));
   filter.close(sink, std::ios::out);
   return bytes;
 }

@@ -16,6 +16,9 @@ using testing::HasSubstr;
 
 /// Everything is typed in a folder of its own, where `lockstep` is found by its name.
 class Pasted : public testing::Test {
+ public:
+  ~Pasted() override { fs::remove_all(folder_); }
+
  protected:
   Pasted() {
     folder_ = fs::path(testing::TempDir()) /
@@ -24,7 +27,6 @@ class Pasted : public testing::Test {
     fs::remove_all(folder_);
     fs::create_directories(folder_);
   }
-  ~Pasted() override { fs::remove_all(folder_); }
 
   Said type(const std::string& line) const {
     const std::string bin = fs::path(LOCKSTEP_PROGRAM).parent_path().string();

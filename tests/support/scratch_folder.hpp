@@ -21,12 +21,14 @@ inline std::filesystem::path scratch_folder() {
 
 /// A folder of its own for each test, gone when the test ends.
 class ScratchFolder : public testing::Test {
+ public:
+  ~ScratchFolder() override { std::filesystem::remove_all(folder_); }
+
  protected:
   ScratchFolder() : folder_(scratch_folder()) {
     std::filesystem::remove_all(folder_);
     std::filesystem::create_directories(folder_);
   }
-  ~ScratchFolder() override { std::filesystem::remove_all(folder_); }
 
   std::string path(const std::string& name) const { return (folder_ / name).string(); }
 

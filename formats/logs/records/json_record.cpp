@@ -1,5 +1,7 @@
 #include "formats/logs/records/json_record.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <string>
 
@@ -22,7 +24,7 @@ void collect_fields(const PlacedJson& object, const std::string& path, int depth
   const auto last_values = object.members();  // loggers repeat a field to override it
   for (const auto& [key, value] : object.fields) {
     if (last_values.at(key) != &value) continue;
-    const std::string name = path.empty() ? key : path + "." + key;
+    const std::string name = path.empty() ? key : fmt::format("{}.{}", path, key);
     if (value.kind == PlacedJson::Kind::table) {
       if (depth < max_field_depth) collect_fields(value, name, depth + 1, fields);
     } else if (value.kind == PlacedJson::Kind::list) {

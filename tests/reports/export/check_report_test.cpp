@@ -82,7 +82,7 @@ TEST(CheckReport, AnnotationsAreEscaped) {
 }
 
 TEST(CheckReport, GitHubShowsTen) {
-  CheckSuite many{"s", "1", std::vector<CheckCase>(20, CheckCase{"bad", "broken"})};
+  const CheckSuite many{"s", "1", std::vector<CheckCase>(20, CheckCase{"bad", "broken"})};
   const std::string told = github_annotations(many);
   EXPECT_EQ(std::count(told.begin(), told.end(), '\n'), 10);
 }
