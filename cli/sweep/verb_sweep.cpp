@@ -176,7 +176,7 @@ Checked<ExitCode> sweep_placements(const SweepRequest& request, VerbContext cont
   exhaust.workers = request.workers;
   exhaust.expect = request.expect;
   exhaust.output = request.output;
-  return place_faults(exhaust, context);
+  return place_faults(exhaust, std::move(context));
 }
 
 /// A sweep that is told of no faults tries all that a right lock bears. Who has faults of his own,
