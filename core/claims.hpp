@@ -13,7 +13,7 @@ struct Claims {
   bool checks_lease = false;   // tells its client when to stop (Lease::until or Lock::still_held)
   bool ordered_token = false;  // Lease::token rises with each grant (P4)
   bool fifo = false;           // grants in the order of asking (P8)
-  bool guarded_store = false;  // guarded_read and guarded_write work (RP4)
+  bool guarded_store = false;  // guarded_read and guarded_write work (same-store)
   bool transactional = false;  // all happens at the release or never: a hold cut short never was
   bool expires = true;         // a dead holder's grant ends by itself
   bool knows_owners = true;    // the service can say whose a grant is

@@ -55,7 +55,7 @@ struct Checkpoint {
 
 /// What became of the same run with one thing changed: what would have prevented a violation.
 struct Counterfactual {
-  std::string change;  // "without \"client-1 paused for 12 s\"", "with the resource RP2"
+  std::string change;  // "without \"client-1 paused for 12 s\"", "with fence-all"
   std::vector<std::string> prevented{};  // properties violated in the run itself, and not in this
   std::vector<std::string> violated{};   // those that this one violates
   std::string sentence{};                // the event that made the difference; empty: none
@@ -64,12 +64,6 @@ struct Counterfactual {
   bool calm = false;                     // it lacks all of several faults
   std::optional<std::size_t> left_out_fault{};  // the index of `left_out` in Scenario::faults
   std::shared_ptr<const EventLog> events{};     // of that run, if it had real programs
-};
-
-/// The period in which an invariant was first broken, as shorter runs of the scenario show.
-struct Onset {
-  WorldTime after{};  // It holds in a run that ends here.
-  WorldTime by{};     // It fails in a run whose programs have written nothing since.
 };
 
 /// The causes of Outcome::gave_up on which a decision depends.
@@ -101,7 +95,6 @@ struct Outcome {
   std::vector<std::string> program_warnings{};  // other problems with real programs, one each
   Nondeterminism nondeterminism{};              // only with RunOptions::find_nondeterminism
   std::vector<NodeLog> logs{};                  // of real programs; only with a trace
-  std::optional<Onset> onset{};                 // always empty; `experiment` replaces it
   std::map<std::size_t, CallStack> stacks{};    // by Event::index; empty unless asked for
   std::shared_ptr<const Experiment> experiment{};  // null unless asked for
   GiveUpReason gave_up_because = GiveUpReason::other;

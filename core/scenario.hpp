@@ -62,13 +62,13 @@ struct NetworkProfile {
 
 /// What the protected resource checks (docs/verdicts.md).
 enum class ResourcePolicy : std::uint8_t {
-  none,              ///< RP0
-  fence_writes,      ///< RP1: a write is accepted iff its token >= the highest seen on writes
-  fence_all,         ///< RP2: reads carry the token too and raise the highest seen
-  compare_version,   ///< RP3: a write is accepted iff the version is still the one read
-  same_store         ///< RP4: the effect and the check that the lock is mine are one transaction
+  none,              ///< every access is accepted
+  fence_writes,      ///< a write is accepted iff its token >= the highest seen on writes
+  fence_all,         ///< reads carry the token too and raise the highest seen
+  compare_version,   ///< a write is accepted iff the version is still the one read
+  same_store         ///< the effect and the check that the lock is mine are one transaction
 };
-std::string_view name_of(ResourcePolicy policy);  // "RP0" to "RP4"
+std::string_view name_of(ResourcePolicy policy);  // "unfenced", "fence-writes", ...
 std::string_view meaning_of(ResourcePolicy policy);
 std::optional<ResourcePolicy> resource_policy_named(std::string_view name);
 

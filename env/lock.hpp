@@ -23,7 +23,7 @@ struct Lease {
   bool shared = false;  // others may hold it too, as long as they share it
 };
 
-/// A value kept in the lock's own store (resource policy RP4).
+/// A value kept in the lock's own store (resource policy same-store).
 struct StoredValue {
   std::int64_t value = 0;
   std::uint64_t version = 0;

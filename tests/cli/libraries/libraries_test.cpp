@@ -288,7 +288,8 @@ TEST_F(Libraries, SLOW_ALibraryBugGetsAReportForItsMaintainers) {
   EXPECT_THAT(report, HasSubstr("import locks from \"redis-lock\";"));
   EXPECT_THAT(report, HasSubstr("was paused for"));
   // No library can prevent a failure that the server's clock causes.
-  EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.server-clock-jump.md"));
+  const std::string of_clock = path("out") + "/report.redis-lock.server-clock-jump";
+  EXPECT_FALSE(std::filesystem::exists(of_clock + ".md"));
 }
 
 TEST_F(Libraries, SLOW_ThePageAnswersWhichMayBeUsed) {
