@@ -18,7 +18,7 @@ struct ShrunkRun {
 /// Nothing when the Scenario violates nothing, or not that property.
 std::optional<ShrunkRun> shrink_run(const Scenario& found, const ShrinkOptions& options);
 
-/// For so much real time from now on.
+/// Lasts for the given amount of real time, starting now.
 ShrinkOptions shrinking_within(Duration left);
 
 }  // namespace lockstep

@@ -13,7 +13,7 @@ namespace lockstep {
 
 struct DrawOptions {
   Scenario base;                    // what every drawn Scenario has in common
-  std::vector<std::string> faults;  // kinds that may strike; empty: none; or "default" alone
+  std::vector<std::string> faults;  // kinds to inject; empty: none; or "default" alone
   /// What of the base the usual trials leave as it is: "clients", "resource", "lease", ...
   std::vector<std::string> given{};
   bool swarm = true;  // each seed leaves some of the kinds out and varies the rest

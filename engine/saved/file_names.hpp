@@ -1,5 +1,5 @@
 #pragma once
-// The names by which Lockstep's own directories are told from the user's.
+// The names that distinguish Lockstep's own directories from the user's.
 
 namespace lockstep {
 

@@ -17,7 +17,7 @@ namespace lockstep {
 /// the lock's own steps.
 using Promise = std::array<std::int64_t, 7>;
 
-/// A kind of fault and whom it strikes: "pause" of the client that reached the step.
+/// A kind of fault and its target: "pause" of the client that reached the step.
 struct Blow {
   std::string_view kind;    // of fault
   std::string_view target;  // for people: "the client", "servers", "replies"
