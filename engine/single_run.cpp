@@ -27,9 +27,9 @@ void add_trace(Outcome& outcome, const Bounds& bounds) {
 
 /// Empty selects the worst damage, which is also what a risk is about.
 std::vector<std::string> properties_to_explain(const Outcome& outcome, const assess::Rating& rating,
-                                               const assess::Requirement& requirement,
+                                               const std::vector<std::string>& required,
                                                const NamedScenario* saved) {
-  if (rating.symptom && !requirement.properties.empty()) return requirement.properties;
+  if (rating.symptom && !required.empty()) return required;
   if (saved != nullptr && first_violation_of(outcome) != nullptr) return saved->about.violates;
   if (rating.symptom && rating.symptom->kind == FindingKind::bug) return {rating.symptom->property};
   return {};
@@ -71,19 +71,19 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed,
 
 ExplainedRun explained_run(const Scenario& scenario, const RunJob& job) {
   auto [outcome, wall] = timed_run(scenario, job.always_traces, job.bounds);
-  const assess::Rating rating = assess::RunRater(job.requirement).rate(outcome);
+  const assess::Rating rating = assess::RunRater(scenario, job.required).rate(outcome);
   const bool has_violation = first_violation_of(outcome) != nullptr;
   const bool explains = has_violation && outcome.failure.empty() && outcome.diverged.empty();
   if (explains) add_trace(outcome, job.bounds);
   const NamedScenario* const saved =
       job.saved == nullptr && has_violation ? known_bug_of(scenario) : job.saved;
-  outcome.kept_for = properties_to_explain(outcome, rating, job.requirement, saved);
+  outcome.kept_for = properties_to_explain(outcome, rating, job.required, saved);
   if (rating.misconduct) outcome.faulty_hold = rating.misconduct->hold;
   if (explains) {
     add_counterfactuals(outcome,
                         saved == nullptr ? nullptr : find_named_scenario(saved->name + "-fixed"));
   }
-  TestReport report = assess::report_of_run(outcome, rating.symptom, job.requirement.properties);
+  TestReport report = assess::report_of_run(outcome, rating.symptom, job.required);
   if (rating.misconduct)
     explain_misconduct(*rating.misconduct, outcome, report.findings.front().diagnosis);
   return {std::move(outcome), wall, std::move(report)};

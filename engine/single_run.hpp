@@ -27,7 +27,7 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed = nullptr,
                          const CommandWithLock& again = {});
 
 struct RunJob {
-  assess::Requirement requirement{};
+  std::vector<std::string> required{};   // the properties of --require
   const NamedScenario* saved = nullptr;  // the built-in scenario that the user named
   Bounds bounds{};
   bool always_traces = true;  // Otherwise only a run with a violation gets a trace.

@@ -272,10 +272,14 @@ Outcome watched_run(const Scenario& scenario, const RunOptions& asked, const Bou
   const bool is_shrinking = !options.property.empty();
   if (has_guests(scenario) && !is_shrinking) return run_twice(scenario, options);
   if (!needs_plug_in(scenario)) return run(scenario, options);
-  Outcome probe = contained_run(scenario, bounds, options);
+  return with_record(contained_run(scenario, bounds, options), options, bounds);
+}
+
+Outcome with_record(Outcome probe, const RunOptions& asked, const Bounds& bounds) {
   if (probe.stats.events == 0) return probe;  // it did not live to the end, and would not here
+  RunOptions options = within_bounds(asked, bounds);
   if (options.event_limit == 0) options.event_limit = default_events;
-  Outcome outcome = run(scenario, options);
+  Outcome outcome = run(probe.scenario, options);
   outcome.diverged = std::move(probe.diverged);
   if (outcome.diverged.empty() && outcome.digest != probe.digest) {
     outcome.diverged = "the same scenario ran differently in another process";

@@ -37,4 +37,7 @@ Outcome run_by_origin(const Scenario& scenario, const Bounds& bounds = {},
 Outcome watched_run(const Scenario& scenario, const RunOptions& options = {},
                     const Bounds& bounds = {});
 
+/// The second half of watched_run(), for what contained_run() has returned with the same options.
+Outcome with_record(Outcome probe, const RunOptions& asked, const Bounds& bounds);
+
 }  // namespace lockstep

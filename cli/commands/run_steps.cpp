@@ -97,13 +97,9 @@ Checked<ExplainedRun> replayed(const ReplayRequest& request, const SavedRun& sav
   }
   const auto exports = exports_of(request.exports, Told::run, request.output);
   if (!exports) return complain(exports.error());
-  // A built-in scenario is rated as its test does, so that a fix which protects the data passes.
-  const bool is_built_in =
-      std::ranges::count(named_scenarios(), saved.scenario, &NamedScenario::scenario) > 0;
   ExplainedRun run = explained_run(
       saved.scenario,
-      {.requirement = {.has_guarantees = !is_built_in},
-       .saved = is_built_in_scenario(request.run) ? find_named_scenario(request.run) : nullptr,
+      {.saved = is_built_in_scenario(request.run) ? find_named_scenario(request.run) : nullptr,
        .bounds = bounds});
   TestReport& report = run.report;
   report.verb = "replay";

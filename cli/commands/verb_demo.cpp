@@ -33,8 +33,7 @@ bool harmed(const Outcome& outcome) {
 }
 
 Act act(const std::string& name, const Scenario& scenario, const std::string& output) {
-  return Act{name, explained_run(scenario, {.requirement = {.has_guarantees = false}}),
-             path_in(output, name)};
+  return Act{name, explained_run(scenario), path_in(output, name)};
 }
 
 /// The first run in brief, and what the fix changes in the second.

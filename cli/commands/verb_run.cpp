@@ -97,7 +97,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   });
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
   ExplainedRun run =
-      explained_run(scenario, {{*required}, saved, bounds_of(request.scenario), traces});
+      explained_run(scenario, {*required, saved, bounds_of(request.scenario), traces});
   add_advice(request, saved, context, run);
   const bool needs_background = saved != nullptr && (keep || !exports->empty());
   const Checked<void> written =

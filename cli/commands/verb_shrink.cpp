@@ -44,7 +44,7 @@ Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context) 
                      how_to_find_one(*found, request.run, context)});
   }
   RunJob job;
-  if (!request.property.empty()) job.requirement.properties = {request.property};
+  if (!request.property.empty()) job.required = {request.property};
   const ExplainedRun smallest = explained_run(shrunk->small.scenario, job);
   if (keep) {
     const Checked<void> saved = save_output(request.output, files_of(*shrunk, smallest), context);

@@ -69,7 +69,7 @@ OptionGroups bind_sweep(Request& request) {
            Option{"-n,--runs", "N", &sweep.runs, "Number of runs"}.by_default(
                "1000, or as many as --budget allows"),
            budget_option(sweep.budget, "no limit"),
-           Option{"--fail-fast", "", &sweep.stop_at_first, "Stop at the first violation"},
+           Option{"--fail-fast", "", &sweep.stop_at_first, "Stop at the first bug or risk"},
            Option{"--shrink,!--no-shrink", "", &sweep.shrink,
                   "Reduce the failing run to a minimal case, or keep it unchanged"}
                .by_default("--shrink"),

@@ -200,15 +200,35 @@ CampaignHead campaign_head(const DrawOptions& options, const std::string& strate
   return head;
 }
 
-std::string pattern_note(const Outcome& outcome) {
-  if (!outcome.failure.empty()) return "\n\nbug: " + without_numbers(outcome.failure);
-  const Verdict* verdict = first_violation_of(outcome);
-  return verdict == nullptr ? std::string() : pattern_note(outcome, *verdict);
+std::string rating_label(const std::optional<assess::Symptom>& symptom) {
+  return symptom ? fmt::format("[{}/{}] ", name_of(symptom->kind), symptom->id) : "[allowed] ";
 }
 
-std::string pattern_note(const Outcome& outcome, const Verdict& violation) {
-  return fmt::format("{}\n{}\n{}", violation.property, violation.claimed ? "promised" : "",
-                     witness_pattern(outcome, violation));
+std::string pattern_note(const Outcome& outcome, std::string_view label) {
+  if (!outcome.failure.empty()) return "\n\nbug: " + without_numbers(outcome.failure);
+  if (const Verdict* const violation = first_violation_of(outcome)) {
+    return fmt::format("{}\n{}\n{}{}", violation->property, violation->claimed ? "promised" : "",
+                       label, witness_pattern(outcome, *violation));
+  }
+  if (label.empty() || label == rating_label(std::nullopt)) return "";
+  return fmt::format("\n\n{}{}", label, assess::program_error_property);
+}
+
+std::optional<FailureRating> rating_of(const FailureRow& failure) {
+  std::string_view text = failure.pattern;
+  if (!text.starts_with('[')) return std::nullopt;
+  text.remove_prefix(1);
+  std::string_view id = take_until(text, "]");
+  const std::string_view name = take_until(id, "/");
+  for (const FindingKind kind : {FindingKind::bug, FindingKind::risk}) {
+    if (name == name_of(kind)) return FailureRating{kind, std::string(id)};
+  }
+  return FailureRating{FindingKind::note, std::string(id)};
+}
+
+bool is_harmless(const FailureRow& failure) {
+  const std::optional<FailureRating> rating = rating_of(failure);
+  return rating && rating->kind == FindingKind::note;
 }
 
 FailureRow failure_of(const RunDone& run) {
@@ -241,8 +261,7 @@ void add_failure(std::vector<FailureRow>& failures, FailureRow failure) {
   failures.push_back(std::move(failure));
 }
 
-CampaignResult<void> add_run(CampaignFile& file, const RunDone& run) {
-  FailureRow failure = failure_of(run);
+CampaignResult<void> add_run(CampaignFile& file, const RunDone& run, FailureRow failure) {
   RunRow row;
   row.seed = run.seed;
   row.index = run.seed - file.head().first_seed;

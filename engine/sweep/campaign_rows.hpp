@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/assess/status/classify.hpp"
 #include "harness/campaign/campaign_file.hpp"
 #include "harness/draw.hpp"
 #include "harness/sweep.hpp"
@@ -27,21 +28,34 @@ struct DrawSettings {
 /// Returns nothing if the head was not written by `campaign_head`.
 std::optional<DrawSettings> read_draw_settings(const CampaignHead& head);
 
-/// For SweepOptions::note: what a row needs of the whole Outcome.
-std::string pattern_note(const Outcome& outcome);
-/// The same of one of its violations.
-std::string pattern_note(const Outcome& outcome, const Verdict& violation);
+/// A pattern starts with its runs' rating, such as "[risk/pause] ", so a rare bug never shares its
+/// row with a common risk.
+std::string rating_label(const std::optional<assess::Symptom>& symptom);
+
+/// For SweepOptions::note: what a row needs of the whole Outcome. An unrated run has no label.
+std::string pattern_note(const Outcome& outcome, std::string_view label);
 
 /// The failure of a run with the note of pattern_note; its pattern is empty when there was none.
 FailureRow failure_of(const RunDone& run);
+
+struct FailureRating {
+  FindingKind kind{};  // `note` also stands for a violation that is no finding
+  std::string id{};
+
+  friend bool operator==(const FailureRating&, const FailureRating&) = default;
+};
+
+/// Returns nothing for unrated runs, which include those in the campaign of an earlier release.
+std::optional<FailureRating> rating_of(const FailureRow& failure);
+/// Whether its runs are known to show neither a bug nor a risk.
+bool is_harmless(const FailureRow& failure);
 
 /// Keeps the smaller one where the pattern is known, as CampaignFile::add does, and counts the
 /// runs.
 void add_failure(std::vector<FailureRow>& failures, FailureRow failure);
 
-/// Puts a run into the file, with its scenario where it failed. `run` has its true seed and the
-/// note of pattern_note.
-CampaignResult<void> add_run(CampaignFile& file, const RunDone& run);
+/// Puts a run into the file, with its result of failure_of(). `run` has its true seed.
+CampaignResult<void> add_run(CampaignFile& file, const RunDone& run, FailureRow failure);
 
 /// All runs of the file, summed up as a sweep does; without scenarios.
 CampaignResult<SweepResult> result_of(const CampaignFile& file);

@@ -6,6 +6,7 @@
 
 #include "core/sorting.hpp"
 #include "engine/resolved_scenario.hpp"
+#include "engine/sweep/campaign_rows.hpp"
 #include "engine/sweep/sweep_report.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "formats/wording/plain.hpp"
@@ -19,11 +20,15 @@ namespace {
 constexpr std::size_t most_examples = 24;
 constexpr std::size_t most_slow_examples = 2;
 
+constexpr std::string_view unrepeated_cause =
+    "The failing runs could not be repeated here, so their cause is unknown.";
+
 bool is_slow(const Scenario& scenario) {
   return uses_real_programs(scenario) || needs_plug_in(scenario);
 }
 
-/// The first run that violated each property, and the smallest run of the distinct failures.
+/// The first run that violated each property, and the smallest run of the distinct failures. Each
+/// rating has at least one.
 std::vector<Scenario> examples_of(const FinishedSweep& sweep) {
   const SweepResult& result = sweep.result;
   std::vector<Scenario> examples = result.kept;
@@ -34,9 +39,12 @@ std::vector<Scenario> examples_of(const FinishedSweep& sweep) {
   std::vector<FailureRow> failures = sweep.failures;
   // A failure without any fault is most likely a bug, however rare it is.
   sort_stably_by(failures, [](const FailureRow& one) { return one.faults > 0; });
-  failures.resize(
-      std::min(failures.size(), is_slow(sweep.options.base) ? most_slow_examples : most_examples));
+  const std::size_t most = is_slow(sweep.options.base) ? most_slow_examples : most_examples;
+  std::vector<std::optional<FailureRating>> ratings;
   for (const FailureRow& failure : failures) {
+    std::optional<FailureRating> rating = rating_of(failure);
+    if (ratings.size() >= most && std::ranges::count(ratings, rating) > 0) continue;
+    ratings.push_back(std::move(rating));
     if (std::ranges::count(examples, failure.seed, &Scenario::seed) > 0) continue;
     if (std::optional<Scenario> scenario = scenario_of(failure))
       examples.push_back(std::move(*scenario));
@@ -58,7 +66,7 @@ void put_in_order(std::vector<Finding>& findings, const FinishedSweep& sweep) {
 }
 
 std::vector<Finding> rate_examples(const FinishedSweep& sweep) {
-  assess::RunRater rater({sweep.required});
+  assess::RunRater rater(sweep.options.base, sweep.required);
   std::vector<Finding> findings;
   for (const Scenario& example : examples_of(sweep)) {
     Outcome run = watched_run(example, {}, sweep.bounds);
@@ -72,21 +80,55 @@ std::vector<Finding> rate_examples(const FinishedSweep& sweep) {
   return findings;
 }
 
-/// The counts decide that the sweep fails, even if another build or another machine has made its
-/// runs, and this one cannot repeat them. Like a history, they show no fault that excuses it.
-std::optional<Finding> unrepeated_violation(const FinishedSweep& sweep) {
+/// The worst failure that was rated when it ran, if it is a bug or a risk.
+std::optional<Finding> rated_failure(const FinishedSweep& sweep) {
+  std::optional<Finding> worst;
+  for (const FailureRow& failure : sweep.failures) {
+    const std::optional<FailureRating> rating = rating_of(failure);
+    if (!rating || rating->kind >= (worst ? worst->kind : FindingKind::note)) continue;
+    const std::string property =
+        failure.property.empty() ? std::string(assess::program_error_property) : failure.property;
+    worst = Finding{.id = rating->id,
+                    .kind = rating->kind,
+                    .diagnosis = {.result = violation_label(property),
+                                  .cause = std::string(unrepeated_cause),
+                                  .property = property},
+                    .seed = failure.seed};
+  }
+  return worst;
+}
+
+/// Like a history, the counts show no fault that excuses a violation.
+std::optional<Finding> counted_violation(const FinishedSweep& sweep) {
   for (const CheckRow& row : checks_of(sweep)) {
     if (!row.is_required || row.result != CheckResult::fail) continue;
     const PropertyCount count = count_of(sweep.result, row.property);
     return Finding{.id = row.property,
                    .kind = FindingKind::bug,
                    .diagnosis = {.result = violation_label(row.property),
-                                 .cause = "The failing runs could not be repeated here, so their "
-                                          "cause is unknown. It may be only a risk.",
+                                 .cause = std::string(unrepeated_cause) + " It may be only a risk.",
                                  .property = row.property},
                    .seed = count.first_broken_seed.value_or(*count.first_seed)};
   }
   return std::nullopt;
+}
+
+/// A sweep fails for what its runs have shown, even if another build or another machine has made
+/// them, and the examples do not show it here.
+void add_unrepeated_failure(std::vector<Finding>& findings, const FinishedSweep& sweep) {
+  const auto is_rated = [](const FailureRow& one) {
+    return one.property.empty() || rating_of(one);
+  };
+  if (sweep.required.empty() && std::ranges::all_of(sweep.failures, is_rated)) {
+    const std::optional<Finding> worst = rated_failure(sweep);
+    if (worst && (findings.empty() || worst->kind < findings.front().kind)) findings = {*worst};
+    return;
+  }
+  const std::optional<Finding> violation = counted_violation(sweep);
+  if (!violation || std::ranges::any_of(findings, is_open)) return;
+  // The examples are harmless, but the other runs were never rated.
+  for (Finding& note : findings) note.kind = FindingKind::risk;
+  if (findings.empty()) findings = {*violation};
 }
 
 /// Replaces the finding by that of the explained run, unless that run shows another kind.
@@ -161,7 +203,7 @@ InvestigatedSweep investigate(const FinishedSweep& sweep, const SweepInvestigati
   if (result.diverged > 0) return {report_of_sweep(sweep, {})};
   if (how.shrinking) observer.watch([] { return "shrinking (Ctrl-C or --no-shrink skips this)"; });
   std::vector<Finding> findings = rate_examples(sweep);
-  const RunJob job{.requirement = {sweep.required}, .bounds = sweep.bounds};
+  const RunJob job{.required = sweep.required, .bounds = sweep.bounds};
   const Scenario* const first = kept_scenario(result, first_violating_seed(result).value_or(0));
   if (!findings.empty()) {
     explain_main_run(Scenario(findings[0].run.scenario), findings.data(), job, how.shrinking, done);
@@ -173,9 +215,7 @@ InvestigatedSweep investigate(const FinishedSweep& sweep, const SweepInvestigati
     adopt(findings[i], explained_run(findings[i].run.scenario, job));
   }
   observer.watch(nullptr);
-  if (std::ranges::none_of(findings, is_open)) {
-    if (std::optional<Finding> unrepeated = unrepeated_violation(sweep)) findings = {*unrepeated};
-  }
+  add_unrepeated_failure(findings, sweep);
   name_findings(findings);
   mention_other_damage(findings, sweep);
   for (Finding& finding : findings) {

@@ -8,13 +8,14 @@
 #include <mutex>
 
 #include "backends/backend.hpp"
-#include "checker/damage.hpp"
+#include "checker/violation.hpp"
 #include "core/sorting.hpp"
 #include "engine/sweep/campaign_rows.hpp"
 #include "engine/sweep/progress_line.hpp"
-#include "findings/checks.hpp"
 #include "formats/wording/plain.hpp"
+#include "harness/assess/status/run_report.hpp"
 #include "harness/campaign/missing.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
 
@@ -30,7 +31,10 @@ constexpr Duration status_interval = 100ms;
 class Work {
  public:
   Work(const SweepJob& job, JobObserver& observer)
-      : job_(job), observer_(observer), seeker_(strategy().begin(job.options)) {}
+      : job_(job),
+        observer_(observer),
+        seeker_(strategy().begin(job.options)),
+        rater_(job.options.base) {}
   Work(const Work&) = delete;
   Work& operator=(const Work&) = delete;
   ~Work() { observer_.watch(nullptr); }
@@ -40,7 +44,7 @@ class Work {
     sweeping.first_seed = job_.options.base.seed + job_.shard.index;
     sweeping.stride = job_.shard.count;
     sweeping.runs = runs_of(job_.shard, job_.runs);
-    sweeping.done = [&](const RunDone& run) { add_failure(failures_, failure_of(run)); };
+    sweeping.done = [&](const RunDone& run) { add_failure(failures_, noted_failure(run)); };
     announce("");
     watch({sweeping.runs, 0, job_.budget});
     sweeping.enough = [&](const SweepResult& so_far) {
@@ -106,12 +110,30 @@ class Work {
   SweepOptions options() {
     SweepOptions sweeping;
     sweeping.workers = job_.workers;
-    sweeping.note = [](const Outcome& outcome) { return pattern_note(outcome); };
+    sweeping.note = [this](const Outcome& outcome) { return rated_pattern(outcome); };
     sweeping.bounds = job_.bounds;
     sweeping.count_states = observer_.wants_progress();
     sweeping.interrupted = &observer_.interrupted();
     if (uses_default_faults(job_.options)) sweeping.met = default_fault_affected_hold;
     return sweeping;
+  }
+
+  /// Several threads call this at once.
+  std::string rated_pattern(const Outcome& outcome) {
+    const auto note_of = [this](const Outcome& whole) {
+      return pattern_note(whole, rating_label(rater_.rate(whole).symptom));
+    };
+    if (!outcome.failure.empty() || !outcome.diverged.empty()) return pattern_note(outcome, "");
+    if (!needs_plug_in(outcome.scenario) || first_violation_of(outcome) == nullptr)
+      return note_of(outcome);
+    const Outcome whole = with_record(outcome, {}, job_.bounds);
+    return whole.diverged.empty() ? note_of(whole) : pattern_note(outcome, "");
+  }
+
+  FailureRow noted_failure(const RunDone& run) {
+    FailureRow failure = failure_of(run);
+    has_finding_ |= rating_of(failure) && !is_harmless(failure);
+    return failure;
   }
 
   void announce(const std::string& more) {
@@ -145,11 +167,10 @@ class Work {
     status_ = progress_line(so_far, goal_, now - begin_);
   }
 
-  bool has_required_violation(const SweepResult& so_far) const {
-    return std::ranges::any_of(so_far.properties, [&](const auto& one) {
-      const auto& [name, count] = one;
-      const bool by_default = count.broken > 0 || is_damage(name, job_.options.base.resource);
-      return count.violated > 0 && is_required(name, by_default, job_.required);
+  bool has_failed(const SweepResult& so_far) const {
+    if (job_.required.empty()) return has_finding_;
+    return std::ranges::any_of(job_.required, [&](const std::string& property) {
+      return count_of(so_far, property).violated > 0;
     });
   }
 
@@ -159,7 +180,7 @@ class Work {
       if (left <= Duration::zero()) return true;
       if (left <= *job_.budget / 4 && job_.will_shrink && first_violating_seed(so_far)) return true;
     }
-    return never_starts(so_far) || (job_.stop_at_first && has_required_violation(so_far));
+    return never_starts(so_far) || (job_.stop_at_first && has_failed(so_far));
   }
 
   /// A worker that lacks a module fails alike in each of a thousand runs, which takes hours.
@@ -171,7 +192,7 @@ class Work {
 
   void put(CampaignFile& file, const RunDone& run) {
     if (trouble_) return;
-    if (const auto added = add_run(file, run); !added) trouble_ = added.error();
+    if (const auto added = add_run(file, run, noted_failure(run)); !added) trouble_ = added.error();
     // Who is killed loses a fifth of its work at most, and half a second.
     const Duration since = Clock::now() - committed_;
     is_committed_ = since >= std::min<Duration>(rarest_commit, (committed_ - begin_) / 4 + 1ms);
@@ -209,6 +230,8 @@ class Work {
   const SweepJob& job_;
   JobObserver& observer_;
   std::unique_ptr<Seeker> seeker_;
+  assess::RunRater rater_;
+  bool has_finding_ = false;  // a bug or a risk
   Clock::time_point begin_ = Clock::now();
   Clock::time_point committed_ = begin_;
   bool is_committed_ = false;  // the last run

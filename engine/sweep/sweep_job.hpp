@@ -20,7 +20,7 @@ struct SweepJob {
   std::string strategy = "swarm";
   std::uint64_t runs = 1000;  // of all shards together
   unsigned workers = 0;
-  bool stop_at_first = false;  // violation of a required property
+  bool stop_at_first = false;  // bug or risk, or violation of a required property
   std::optional<Duration> budget{};
   bool will_shrink = false;  // After a violation, the last quarter of the budget is left for that.
   Bounds bounds{};           // of each run

@@ -57,34 +57,41 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
                     idle, record.faults.size(), example->text, to_text(example->from)));
   }
   for (std::size_t i = 0; i < outcome.scenario.faults.size(); ++i) {
-    const auto struck = [&](const FaultSpan& span) { return span.fault == i; };
-    if (std::ranges::any_of(record.faults, struck)) continue;
-    const Fault& fault = outcome.scenario.faults[i];
-    std::string reason =
-        fault.when.step.empty()
-            ? fmt::format("it was scheduled too late, at {} s", to_text(fault.when.at))
-            : fmt::format("no client reached the step \"{}\" often enough", fault.when.step);
-    if (fault.when.step == ready_step) reason = "the run did not reach its scheduled time";
-    if (fault.when.step == elected_step) reason = "there were not enough elections";
-    const auto role = std::ranges::find_if(fault.targets, [](const std::string& target) {
-      return target.ends_with(":leader") || target.ends_with(":follower");
-    });
-    const bool after_ready = fault.when.step == ready_step;
-    const WorldTime due = after_ready ? record.cluster.ready_at + fault.when.after : fault.when.at;
-    if (role != fault.targets.end() && !fault.when.step.empty() && !after_ready) {
-      reason += ", or no node was " + *role + " then";
-    } else if (role != fault.targets.end() && due <= record.healed_at) {
-      reason = fmt::format("no node was {} at {} s", *role, to_text(due));
-    }
-    const bool has_others = std::ranges::count(record.faults, fault.kind, &FaultSpan::kind) > 0;
-    const std::string which =
-        has_others ? "one of the " + fault.kind + " faults" : "the fault " + fault.kind;
-    std::string warning = fmt::format("{} was never injected: {}", which, reason);
+    if (was_injected(outcome, i)) continue;
+    std::string warning = why_never_injected(outcome, outcome.scenario.faults[i]);
     if (std::ranges::find(out, warning) == out.end()) out.push_back(std::move(warning));
   }
 }
 
 }  // namespace
+
+bool was_injected(const Outcome& outcome, std::size_t fault) {
+  return std::ranges::count(outcome.record.faults, fault, &FaultSpan::fault) > 0;
+}
+
+std::string why_never_injected(const Outcome& outcome, const Fault& fault) {
+  const Record& record = outcome.record;
+  std::string reason =
+      fault.when.step.empty()
+          ? fmt::format("it was scheduled too late, at {} s", to_text(fault.when.at))
+          : fmt::format("no client reached the step \"{}\" often enough", fault.when.step);
+  if (fault.when.step == ready_step) reason = "the run did not reach its scheduled time";
+  if (fault.when.step == elected_step) reason = "there were not enough elections";
+  const auto role = std::ranges::find_if(fault.targets, [](const std::string& target) {
+    return target.ends_with(":leader") || target.ends_with(":follower");
+  });
+  const bool after_ready = fault.when.step == ready_step;
+  const WorldTime due = after_ready ? record.cluster.ready_at + fault.when.after : fault.when.at;
+  if (role != fault.targets.end() && !fault.when.step.empty() && !after_ready) {
+    reason += ", or no node was " + *role + " then";
+  } else if (role != fault.targets.end() && due <= record.healed_at) {
+    reason = fmt::format("no node was {} at {} s", *role, to_text(due));
+  }
+  const bool has_others = std::ranges::count(record.faults, fault.kind, &FaultSpan::kind) > 0;
+  const std::string which =
+      has_others ? "one of the " + fault.kind + " faults" : "the fault " + fault.kind;
+  return fmt::format("{} was never injected: {}", which, reason);
+}
 
 std::vector<std::string> program_warnings(const Outcome& outcome) {
   std::vector<std::string> out;

@@ -305,6 +305,17 @@ class FilesReader {
     }
   }
 
+  /// A few words do not show their encoding, and wrongly decoded ones match no pattern.
+  void report_guessed_encodings(RecordedFiles& all) const {
+    if (all.file.ambiguities.empty() || !options_.code_page.empty()) return;
+    for (const SourceFile& source : all.sources) {
+      if (!is_in_guessed_encoding(source.path)) continue;
+      all.file.notes.push_back(
+          fmt::format("{} is not UTF-8; if its text is garbled, name its encoding with --encoding",
+                      source.path));
+    }
+  }
+
   void note_skipped(const SourceFile& source) {
     notes_.push_back(
         fmt::format("{} was skipped, because no line in it is about a lock", source.path));
@@ -363,6 +374,7 @@ class FilesReader {
     all.file.notes.insert(all.file.notes.end(), notes_.begin(), notes_.end());
     report_empty_files(all);
     report_quiet_files(all);
+    report_guessed_encodings(all);
     if (!options_.logs.fields.empty() && !uses_fields_) {
       all.file.notes.emplace_back(
           "--field was ignored, because it applies only to application logs and tables");

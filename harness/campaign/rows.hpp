@@ -49,8 +49,8 @@ struct RunRow {
 
 /// A distinct failure, by the smallest of the runs that showed it.
 struct FailureRow {
-  std::string pattern;   // "belief-exclusion: pause>expiry>grant>belief"
-  std::string property;  // what was violated; empty: a bug ended the run
+  std::string pattern;   // "[risk/pause] belief-exclusion: pause>expiry>grant>belief"
+  std::string property;  // what was violated; empty: an error ended the run or a program
   bool promised = false;
   std::uint64_t index = 0;
   std::uint64_t seed = 0;

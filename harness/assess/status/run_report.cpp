@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checker/violation.hpp"
+#include "core/point.hpp"
 #include "findings/diagnosis/warnings.hpp"
 #include "findings/run_facts.hpp"
 #include "harness/assess/plan/plan.hpp"
@@ -38,36 +39,59 @@ std::optional<Gap> obstacle_of_run(const Outcome& outcome, bool has_named_proper
   return std::nullopt;
 }
 
+DrawOptions without_faults(Scenario scenario) {
+  scenario.faults.clear();
+  return {.base = std::move(scenario), .faults = {}};
+}
+
+/// A drawn fault may come too late without harm. But a point is written by hand or saved from a
+/// run that reached it, and a run without any of its faults is not the one that was asked for.
+std::optional<Gap> missed_fault(const Outcome& outcome) {
+  const std::vector<Fault>& faults = outcome.scenario.faults;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (was_injected(outcome, i)) continue;
+    if (outcome.record.faults.empty() || is_point(faults[i].when.step))
+      return Gap{GapKind::unmade_trial, why_never_injected(outcome, faults[i])};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
-Rating RunRater::rate(const Outcome& outcome) {
-  Trial trial{.scenario = outcome.scenario, .conditions = {conditions::contention}};
-  if (!outcome.failure.empty()) return {classify(outcome, trial, {})};
-  const Verdict* const required = first_required_violation(outcome, requirement_.properties);
-  const bool may_count = requirement_.properties.empty() ? first_violation_of(outcome) != nullptr ||
-                                                               !outcome.program_errors.empty()
-                                                         : required != nullptr;
-  if (!may_count || !outcome.diverged.empty()) return {};
-  const bool is_model = supports_default_faults(outcome.scenario);
-  DrawOptions without_faults{.base = outcome.scenario, .faults = {}};
-  without_faults.base.faults.clear();
-  const std::unique_ptr<Plan> plan =
-      is_model ? plan_for_model(without_faults) : plan_for_programs(without_faults);
-  if (!is_model) {
-    plan->learn(trial, outcome);  // Other runs of real programs would take too long.
-  } else if (!has_deadline_) {
-    // The probes show whether a holder stops at its own deadline.
+/// The probes show whether a holder stops at its own deadline.
+bool RunRater::model_has_deadline() {
+  std::call_once(probed_, [this] {
+    const std::unique_ptr<Plan> plan = plan_for_model(without_faults(base_));
     for (const Trial& probe : plan->next_round()) {
       if (probe.is_probe) plan->learn(probe, watched_run(probe.scenario));
     }
     has_deadline_ = plan->type().has_deadline;
-  }
+  });
+  return has_deadline_;
+}
+
+Rating RunRater::rate(const Outcome& outcome) {
+  const Verdict* const required = first_required_violation(outcome, required_);
+  const bool may_count =
+      required_.empty() ? first_violation_of(outcome) != nullptr || !outcome.program_errors.empty()
+                        : required != nullptr;
+  if (outcome.failure.empty() && (!may_count || !outcome.diverged.empty())) return {};
+  Trial trial{.scenario = outcome.scenario, .conditions = {conditions::contention}};
+  if (!outcome.failure.empty()) return {classify(outcome, trial, {})};
+  const bool is_model = supports_default_faults(outcome.scenario);
+  const DrawOptions options = without_faults(outcome.scenario);
+  const std::unique_ptr<Plan> plan =
+      is_model ? plan_for_model(options) : plan_for_programs(options);
+  if (!is_model) plan->learn(trial, outcome);  // Other runs of real programs would take too long.
   LockType type = plan->type();
-  type.has_deadline = has_deadline_.value_or(type.has_deadline);
+  if (is_model) type.has_deadline = model_has_deadline();
   if (!type.is_program) trial.conditions = plan->conditions_of(outcome);
   Rating rating{classify(outcome, trial, type)};
   const bool is_finding = rating.symptom && rating.symptom->kind != FindingKind::note;
-  if (!is_finding && required != nullptr && requirement_.has_guarantees) {
+  const bool is_data_protected =
+      required_.empty() && rating.symptom && rating.symptom->property == "belief-exclusion";
+  // A test goes on to find the damage that an excused violation leads to, but one run cannot.
+  if (!is_finding && required != nullptr && !is_data_protected) {
     rating.symptom = classify_required(outcome, *required, trial, type);
   } else if (is_finding && rating.symptom->kind == FindingKind::bug &&
              rating.symptom->property == "belief-exclusion") {
@@ -115,6 +139,10 @@ TestReport report_of_run(const Outcome& outcome, const std::optional<Symptom>& s
   if (obstacle && obstacle->kind != GapKind::no_hold) return report;
   report.warnings = warnings(outcome);
   if (obstacle) return report;
+  if (const std::optional<Gap> missed = missed_fault(outcome)) {
+    std::erase(report.warnings, missed->text);
+    report.gaps.push_back(*missed);
+  }
   report.tested = tested_by(outcome);
   for (std::string& part : untested_by(outcome))
     report.gaps.push_back({GapKind::not_tested, std::move(part)});
@@ -125,7 +153,7 @@ TestReport report_of_run(const Outcome& outcome, const std::optional<Symptom>& s
 }
 
 TestReport report_of_run(const Outcome& outcome) {
-  return report_of_run(outcome, RunRater({}).rate(outcome).symptom, {});
+  return report_of_run(outcome, RunRater(outcome.scenario).rate(outcome).symptom, {});
 }
 
 }  // namespace lockstep::assess

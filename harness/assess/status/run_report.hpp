@@ -1,6 +1,7 @@
 #pragma once
 // Turns one run that no test has planned into a finding or into gaps, by the rules of a test.
 
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,29 +12,28 @@
 
 namespace lockstep::assess {
 
-/// What a run must not violate, beyond what a test rates as a bug or a risk.
-struct Requirement {
-  /// --require. If there are any, a run that violates none of them has no finding.
-  std::vector<std::string> properties{};
-  /// Without such properties, a violated guarantee is a risk even if the data was protected.
-  bool has_guarantees = true;
-};
-
 struct Rating {
   std::optional<Symptom> symptom{};
   std::optional<Misconduct> misconduct{};
 };
 
-/// Rates runs of one lock. It learns the lock's type once, which takes a few runs of a model.
+/// Rates runs of one lock. It learns the lock's type once from `base`, which takes a few runs of a
+/// model. Several threads may use it at once.
 class RunRater {
  public:
-  explicit RunRater(Requirement requirement) : requirement_(std::move(requirement)) {}
+  /// `required` has the properties of --require. If there are any, only their violations count.
+  explicit RunRater(Scenario base, std::vector<std::string> required = {})
+      : base_(std::move(base)), required_(std::move(required)) {}
 
   Rating rate(const Outcome& outcome);
 
  private:
-  std::optional<bool> has_deadline_;
-  Requirement requirement_;
+  bool model_has_deadline();
+
+  Scenario base_;
+  std::vector<std::string> required_;
+  std::once_flag probed_;
+  bool has_deadline_ = false;
 };
 
 /// The diagnosis is of the property that Outcome::kept_for selects. The finding has no `run`.
@@ -41,7 +41,7 @@ Finding finding_of(const Outcome& outcome, const Symptom& symptom);
 
 TestReport report_of_run(const Outcome& outcome, const std::optional<Symptom>& symptom,
                          const std::vector<std::string>& required);
-/// Rates the run with the default requirement.
+/// Rates the run as if no property were required.
 TestReport report_of_run(const Outcome& outcome);
 
 }  // namespace lockstep::assess

@@ -170,5 +170,15 @@ TEST_F(CheckTimes, ALogThatIsTooShortToShowItsEncodingAsksForIt) {
   EXPECT_EQ(named.code, ExitCode::violation) << named.err;
 }
 
+TEST_F(CheckTimes, AnUndecidedLogInAGuessedEncodingAsksForIt) {
+  const std::string log = file("gbk.log",
+                               "2026-12-04 10:15:02 [a] \xBC\xD3\xCB\xF8 lock orders\n"
+                               "2026-12-04 10:15:03 [b] \xBC\xD3\xCB\xF8 lock orders\n"
+                               "2026-12-04 10:15:04 [a] \xBD\xE2\xCB\xF8 lock orders\n"
+                               "2026-12-04 10:15:05 [b] \xBD\xE2\xCB\xF8 lock orders\n");
+  EXPECT_THAT(lockstep_with({"check", log}).out, testing::HasSubstr("--encoding"));
+  EXPECT_EQ(lockstep_with({"check", log, "--encoding", "GBK"}).code, ExitCode::violation);
+}
+
 }  // namespace
 }  // namespace lockstep

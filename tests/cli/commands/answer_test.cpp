@@ -138,10 +138,28 @@ TEST_F(AnswerFirst, SLOW_LostUpdatesFailAlthoughNoGuaranteeIsViolated) {
   expect_cli_golden("answer/damaging_sweep", lockstep_with(redlock_sweep).out);
 }
 
-TEST_F(AnswerFirst, AFailureWithoutLostUpdatesSaysSo) {
-  expect_answer(fenced_sweep, "RISK", ExitCode::violation);
-  expect_answer(fenced_sweep + require_no_loss, "PASS", ExitCode::met);
+TEST_F(AnswerFirst, TwoHoldersBehindAFencePassAsInATestUnlessExclusionIsRequired) {
+  const Words require_exclusion = {"--require", "belief-exclusion"};
+  for (const Words& args : {fenced_sweep, Words{"run", "write-after-pause-fixed"}}) {
+    expect_answer(args, "PASS", ExitCode::met);
+    expect_answer(args + require_exclusion, "RISK", ExitCode::violation);
+  }
   expect_cli_golden("answer/fenced_sweep", lockstep_with(fenced_sweep).out);
+  EXPECT_EQ(run_json(fenced_sweep + Words{"--fail-fast"}).at("runs"), 10);
+  lockstep_with(fenced_sweep + Words{"--campaign", path("fenced.sqlite")});
+  EXPECT_EQ(lockstep_with({"campaign", path("fenced.sqlite")}).code, ExitCode::met);
+}
+
+TEST_F(AnswerFirst, ARunWithoutAnyOfItsFaultsIsUnknown) {
+  const std::string start = "schema_version = 2\nlock = 'redis-setpx'\nduration = '5s'\n";
+  const std::string pause = "[[faults]]\nkind = 'pause'\ntargets = ['self']\nlasts = '1ms'\n";
+  const std::string injected = pause + "step = 'granted'\n";
+  const std::string missed = injected + "occurrence = 1000\n";
+  const Ran ran = lockstep_with({"run", file("missed.toml", start + missed)});
+  EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;
+  EXPECT_THAT(ran.out, HasSubstr("the fault pause was never injected"));
+  EXPECT_EQ(lockstep_with({"run", file("one.toml", start + missed + injected)}).code,
+            ExitCode::met);
 }
 
 TEST_F(AnswerFirst, ExactlyTheRequiredPropertiesDecideTheExitCodeOfARun) {

@@ -50,6 +50,14 @@ TEST_F(Campaigns, TellsWhatAPlainSweepTells) {
   EXPECT_EQ(without_clock(kept.out), without_clock(plain.out));
 }
 
+TEST_F(Campaigns, ABugAndARiskWithTheSameStepsAreDifferentFailures) {
+  lockstep_with({"sweep", "redis-setpx-del", "--runs", "60", "--no-shrink", "--campaign",
+                 path("a.sqlite")});
+  const std::string failures = shown("a.sqlite");
+  for (const std::string rating : {"[bug/foreign-release]", "[risk/partition]"})
+    EXPECT_THAT(failures, HasSubstr(rating + " belief-exclusion: expiry>grant>belief"));
+}
+
 TEST_F(Campaigns, ShowingOneHasTheExitCodeOfItsSweep) {
   EXPECT_EQ(sweep("a.sqlite").code, ExitCode::violation);
   const Ran shown = lockstep_with({"campaign", path("a.sqlite")});
@@ -110,11 +118,11 @@ TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
     RunDone run;
     run.seed = 3;
     run.gave_up = "gave up after 7 events";
-    ASSERT_TRUE(add_run(*file, run));
+    ASSERT_TRUE(add_run(*file, run, {}));
     run.seed = 4;
     run.gave_up = "";
     run.diverged = "the clocks differ";
-    ASSERT_TRUE(add_run(*file, run));
+    ASSERT_TRUE(add_run(*file, run, {}));
     ASSERT_TRUE(file->commit());
     const auto result = result_of(*file);
     ASSERT_TRUE(result);
