@@ -96,21 +96,25 @@ void end_by(int signal) {
   set_resource_limit(RLIMIT_AS, mapped_bytes() + bounds.memory);
 }
 
-[[noreturn]] void be_the_child(const Scenario& scenario, const Bounds& bounds, RunOptions options,
-                               int out, int words) {
-  bind_child(bounds, words);
-#if !LOCKSTEP_SANITIZED  // sanitizers map terabytes
-  watch_memory(bounds, out);
-#endif
+/// What a child tells about its runs.
+std::string packed_run(const Scenario& scenario, const Bounds& bounds, RunOptions options) {
   options.trace = false;
-  options.event_limit = bounds.events == 0 ? default_events : bounds.events;
+  options.event_limit = event_limit_of(bounds);
   Outcome outcome = run(scenario, options);
   if (outcome.failure == std::bad_alloc().what()) {
     outcome = out_of_memory(bounds);
   } else if (!options.reseed) {
     outcome.diverged = difference_between_runs(scenario, outcome, options.event_limit);
   }
-  write_all(out, packed(outcome));
+  return packed(outcome);
+}
+
+[[noreturn]] void be_the_child(const ChildWork& work, const Bounds& bounds, int out, int words) {
+  bind_child(bounds, words);
+#if !LOCKSTEP_SANITIZED  // sanitizers map terabytes
+  watch_memory(bounds, out);
+#endif
+  write_all(out, work());
   _exit(0);
 }
 
@@ -120,7 +124,7 @@ struct Child {
   int words = -1;  // what it printed
 };
 
-Child start_child(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
+Child start_child(const ChildWork& work, const Bounds& bounds) {
   const std::lock_guard guard(fork_mutex());
   std::array<int, 2> ends{-1, -1};
   Child child;
@@ -128,7 +132,7 @@ Child start_child(const Scenario& scenario, const Bounds& bounds, const RunOptio
   child.words = memfd_create("lockstep-last-words", MFD_CLOEXEC);
   child.in = ends[0];
   child.id = fork();
-  if (child.id == 0) be_the_child(scenario, bounds, options, ends[1], child.words);
+  if (child.id == 0) be_the_child(work, bounds, ends[1], child.words);
   close(ends[1]);
   return child;
 }
@@ -198,11 +202,11 @@ struct Try {
   bool out_of_time = false;
 };
 
-Try try_to_run(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
-  const Child child = start_child(scenario, bounds, options);
+/// `work` returns a packed Outcome.
+Try try_in_child(const ChildWork& work, const Bounds& bounds) {
+  const Child child = start_child(work, bounds);
   if (child.id < 0) {
     Try none;
-    none.outcome.scenario = scenario;
     none.outcome.failure = "could not start a process for the run";
     return none;
   }
@@ -218,20 +222,37 @@ Try try_to_run(const Scenario& scenario, const Bounds& bounds, const RunOptions&
     explain_death(tried.outcome, status, late, bounds, child.words);
     tried.out_of_time = late || (WIFSIGNALED(status) && is_out_of_time(WTERMSIG(status)));
   }
-  tried.outcome.scenario = scenario;
   close(child.in);
   close(child.words);
   return tried;
 }
 
+Outcome outcome_of_child(const ChildWork& work, const Bounds& bounds) {
+  Try tried = try_in_child(work, bounds);
+  // A child has locks, those of a plug-in's own statics among them, as another thread had them when
+  // it was made, and may wait for that thread for ever. It is rare, and does not happen twice.
+  if (tried.out_of_time) tried = try_in_child(work, bounds);
+  return std::move(tried.outcome);
+}
+
 }  // namespace
 
 Outcome contained_run(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
-  Try tried = try_to_run(scenario, bounds, options);
-  // A child has locks, those of a plug-in's own statics among them, as another thread had them when
-  // it was made, and may wait for that thread for ever. It is rare, and does not happen twice.
-  if (tried.out_of_time) tried = try_to_run(scenario, bounds, options);
-  return std::move(tried.outcome);
+  Outcome outcome = outcome_of_child([&] { return packed_run(scenario, bounds, options); }, bounds);
+  outcome.scenario = scenario;
+  return outcome;
+}
+
+std::optional<std::string> text_from_child(const ChildWork& work, const Bounds& bounds) {
+  // The text travels as a run's `diverged`, which nothing that ends a child sets.
+  const auto packed_text = [&] {
+    Outcome carrier;
+    carrier.diverged = work();
+    return packed(carrier);
+  };
+  Outcome told = outcome_of_child(packed_text, bounds);
+  if (!told.failure.empty() || !told.gave_up.empty()) return std::nullopt;
+  return std::move(told.diverged);
 }
 
 namespace {
@@ -272,14 +293,10 @@ Outcome watched_run(const Scenario& scenario, const RunOptions& asked, const Bou
   const bool is_shrinking = !options.property.empty();
   if (has_guests(scenario) && !is_shrinking) return run_twice(scenario, options);
   if (!needs_plug_in(scenario)) return run(scenario, options);
-  return with_record(contained_run(scenario, bounds, options), options, bounds);
-}
-
-Outcome with_record(Outcome probe, const RunOptions& asked, const Bounds& bounds) {
+  Outcome probe = contained_run(scenario, bounds, options);
   if (probe.stats.events == 0) return probe;  // it did not live to the end, and would not here
-  RunOptions options = within_bounds(asked, bounds);
   if (options.event_limit == 0) options.event_limit = default_events;
-  Outcome outcome = run(probe.scenario, options);
+  Outcome outcome = run(scenario, options);
   outcome.diverged = std::move(probe.diverged);
   if (outcome.diverged.empty() && outcome.digest != probe.digest) {
     outcome.diverged = "the same scenario ran differently in another process";

@@ -3,6 +3,9 @@
 // run (docs/decisions/0021-runs-of-plug-ins-are-processes.md).
 
 #include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
 
 #include "core/outcome.hpp"
 #include "harness/run.hpp"
@@ -20,6 +23,17 @@ struct Bounds {
 
 constexpr std::uint64_t default_events = 5'000'000;
 
+constexpr std::uint64_t event_limit_of(const Bounds& bounds) {
+  return bounds.events == 0 ? default_events : bounds.events;
+}
+
+using ChildWork = std::function<std::string()>;
+
+/// For work that needs the record of a plugin's run. In this process, the plugin could leave state
+/// behind that later children inherit. `work` must start no child itself. Returns nothing if the
+/// child crashed or exceeded its bounds.
+std::optional<std::string> text_from_child(const ChildWork& work, const Bounds& bounds = {});
+
 /// Runs the Scenario twice in a child process and gives what the first run was, without record,
 /// trace and checkpoints. Outcome::diverged says whether the second was another run. When the
 /// child did not live to tell, there are no verdicts: Outcome::failure says that it crashed,
@@ -36,8 +50,5 @@ Outcome run_by_origin(const Scenario& scenario, const Bounds& bounds = {},
 /// through a contained_run(). Outcome::diverged says whether the two were the same.
 Outcome watched_run(const Scenario& scenario, const RunOptions& options = {},
                     const Bounds& bounds = {});
-
-/// The second half of watched_run(), for what contained_run() has returned with the same options.
-Outcome with_record(Outcome probe, const RunOptions& asked, const Bounds& bounds);
 
 }  // namespace lockstep

@@ -210,7 +210,7 @@ std::string pattern_note(const Outcome& outcome, std::string_view label) {
     return fmt::format("{}\n{}\n{}{}", violation->property, violation->claimed ? "promised" : "",
                        label, witness_pattern(outcome, *violation));
   }
-  if (label.empty() || label == rating_label(std::nullopt)) return "";
+  if (label.empty() || label == rating_label(std::nullopt) || !outcome.gave_up.empty()) return "";
   return fmt::format("\n\n{}{}", label, assess::program_error_property);
 }
 

@@ -119,7 +119,8 @@ void add_unrepeated_failure(std::vector<Finding>& findings, const FinishedSweep&
   const auto is_rated = [](const FailureRow& one) {
     return one.property.empty() || rating_of(one);
   };
-  if (sweep.required.empty() && std::ranges::all_of(sweep.failures, is_rated)) {
+  if (sweep.required.empty() && !sweep.failures.empty() &&
+      std::ranges::all_of(sweep.failures, is_rated)) {
     const std::optional<Finding> worst = rated_failure(sweep);
     if (worst && (findings.empty() || worst->kind < findings.front().kind)) findings = {*worst};
     return;

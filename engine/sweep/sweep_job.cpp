@@ -126,8 +126,13 @@ class Work {
     if (!outcome.failure.empty() || !outcome.diverged.empty()) return pattern_note(outcome, "");
     if (!needs_plug_in(outcome.scenario) || first_violation_of(outcome) == nullptr)
       return note_of(outcome);
-    const Outcome whole = with_record(outcome, {}, job_.bounds);
-    return whole.diverged.empty() ? note_of(whole) : pattern_note(outcome, "");
+    // A plugin's run has left its record in its process.
+    rater_.learn_lock_type();
+    const auto rate_again = [&] {
+      const Outcome whole = run(outcome.scenario, {.event_limit = event_limit_of(job_.bounds)});
+      return whole.digest == outcome.digest ? note_of(whole) : pattern_note(outcome, "");
+    };
+    return text_from_child(rate_again, job_.bounds).value_or(pattern_note(outcome, ""));
   }
 
   FailureRow noted_failure(const RunDone& run) {

@@ -9,6 +9,7 @@
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 
 namespace lockstep::assess {
@@ -58,16 +59,20 @@ std::optional<Gap> missed_fault(const Outcome& outcome) {
 
 }  // namespace
 
-/// The probes show whether a holder stops at its own deadline.
-bool RunRater::model_has_deadline() {
-  std::call_once(probed_, [this] {
+void RunRater::learn_lock_type() {
+  // The probes show whether a holder stops at its own deadline.
+  const auto find_deadline = [this]() -> std::string {
     const std::unique_ptr<Plan> plan = plan_for_model(without_faults(base_));
     for (const Trial& probe : plan->next_round()) {
-      if (probe.is_probe) plan->learn(probe, watched_run(probe.scenario));
+      if (probe.is_probe) plan->learn(probe, run(probe.scenario, {.event_limit = default_events}));
     }
-    has_deadline_ = plan->type().has_deadline;
+    return plan->type().has_deadline ? "yes" : "no";
+  };
+  std::call_once(learned_, [&] {
+    if (!supports_default_faults(base_)) return;
+    has_deadline_ =
+        (needs_plug_in(base_) ? text_from_child(find_deadline) : find_deadline()) == "yes";
   });
-  return has_deadline_;
 }
 
 Rating RunRater::rate(const Outcome& outcome) {
@@ -84,7 +89,8 @@ Rating RunRater::rate(const Outcome& outcome) {
       is_model ? plan_for_model(options) : plan_for_programs(options);
   if (!is_model) plan->learn(trial, outcome);  // Other runs of real programs would take too long.
   LockType type = plan->type();
-  if (is_model) type.has_deadline = model_has_deadline();
+  learn_lock_type();
+  if (is_model) type.has_deadline = has_deadline_;
   if (!type.is_program) trial.conditions = plan->conditions_of(outcome);
   Rating rating{classify(outcome, trial, type)};
   const bool is_finding = rating.symptom && rating.symptom->kind != FindingKind::note;

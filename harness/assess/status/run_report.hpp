@@ -26,13 +26,13 @@ class RunRater {
       : base_(std::move(base)), required_(std::move(required)) {}
 
   Rating rate(const Outcome& outcome);
+  /// Call this before rate() is used in a child process, which cannot start one for the probes.
+  void learn_lock_type();
 
  private:
-  bool model_has_deadline();
-
   Scenario base_;
   std::vector<std::string> required_;
-  std::once_flag probed_;
+  std::once_flag learned_;
   bool has_deadline_ = false;
 };
 

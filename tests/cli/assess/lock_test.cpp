@@ -166,7 +166,7 @@ TEST_F(TestCommand, SLOW_ShardsWithDifferentPlansAreNotMerged) {
   }
   const Ran ran = lockstep_with({"merge", path("all"), path("1"), path("2")});
   EXPECT_EQ(ran.code, ExitCode::bad_file);
-  EXPECT_THAT(ran.err, HasSubstr("modification times"));
+  EXPECT_THAT(ran.err, HasSubstr("different plans"));
 }
 
 TEST_F(TestCommand, ASingleClientIsUnknown) {

@@ -85,15 +85,15 @@ TEST_F(Run, ASavedScenarioFailsOnItsDamageAndItsFixSaysWhyItStillFails) {
   const Ran bug = lockstep_with({"run", "ninety-second-packet"});
   EXPECT_EQ(bug.code, ExitCode::violation);
   expect_cli_golden("run/exit_code_of_bug", below_evidence(bug.out));
-  const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
+  const Ran fixed = lockstep_with({"run", "get-then-del-fixed"});
   EXPECT_EQ(fixed.code, ExitCode::violation);
   expect_cli_golden("run/exit_code_of_fix", below_evidence(fixed.out));
 }
 
 TEST_F(Run, AFixIsNotSaidToWorkWhereThatIsUndecided) {
   const Ran cut = lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290"});
-  EXPECT_EQ(cut.code, ExitCode::violation);
-  expect_cli_golden("run/undecided_fix", below_evidence(cut.out));
+  EXPECT_EQ(cut.code, ExitCode::undecided);
+  expect_cli_golden("run/undecided_fix", cut.out);
 }
 
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {

@@ -49,11 +49,12 @@ TEST_F(KilledWrite, SLOW_LeavesTheOldOrTheNewResultAndEverythingElse) {
     ASSERT_TRUE(write_output(path("top/out/demo"), {{"outcome.json", "nested"}}));
     file("top/out/notes", "mine");
     end = run_for_system_calls(calls, [&] {
-      ::_exit(write_output(path("top/out"), {{"outcome.json", "new"}, {"a.toml", "new"}}) ? 0 : 1);
+      ::_exit(write_output(path("top/out"), {{"outcome.json", "new"}, {"safe.toml", "new"}}) ? 0
+                                                                                             : 1);
     });
     if (end == TracedEnd::not_allowed) GTEST_SKIP() << "needs ptrace";
     results.insert(content(path("top/out/outcome.json")) + "," +
-                   content(path("top/out/report.txt")) + "," + content(path("top/out/a.toml")));
+                   content(path("top/out/report.txt")) + "," + content(path("top/out/safe.toml")));
     ASSERT_EQ(content(path("top/out/demo/outcome.json")), "nested");
     ASSERT_EQ(content(path("top/out/notes")), "mine");
     ASSERT_TRUE(check_output(path("top/out")));
