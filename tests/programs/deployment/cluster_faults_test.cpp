@@ -215,7 +215,7 @@ TEST_F(DeeperClusterFaults, SLOW_ALongerSearchHasTheSameResultWithAnyNumberOfThr
     return text.substr(0, text.rfind(" runs"));
   };
   const std::string result = result_with("1");
-  EXPECT_THAT(result, HasSubstr("failover (crash of the leader)"));
+  EXPECT_THAT(result, HasSubstr("contention, client-crash"));
   EXPECT_EQ(result_with("2"), result);
 }
 

@@ -54,7 +54,8 @@ TEST_F(Points, SLOW_ASavedFaultNamesItsPointAndHitsAfterTheTimingHasChanged) {
               ElementsAre("data-damage"));
   const std::string saved = path("out/finding.data-damage.toml");
   EXPECT_EQ(count_occurrences(content(saved), "[[faults]]"), 1U);
-  EXPECT_THAT(content(saved), HasSubstr("point: app sends INCR credits to cache-1"));
+  EXPECT_THAT(content(saved),
+              HasSubstr(R"(point = { program = "app", sends = "INCR credits", to = "cache-1" })"));
   file("app/main.py", "import time; time.sleep(0.7)" + web_server(handler));
   EXPECT_EQ(lockstep_with({"run", saved}).code, ExitCode::violation);
 }
