@@ -132,6 +132,7 @@ elfutils             | accuracy | finds those of native programs
 postgresql           | accuracy | a database of the cases
 mariadb-server       | accuracy | another one
 redis-server         | accuracy | their Redis
+etcd-server          | accuracy | the store of a generated lock
 gunicorn             | accuracy | serves a case in Python
 python3-flask        | accuracy | its framework
 python3-psycopg2     | accuracy | a driver for Python
