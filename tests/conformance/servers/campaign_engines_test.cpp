@@ -1,15 +1,19 @@
 // A campaign divided by engines that exist, and joined again, is the campaign that one process
 // runs.
 #include <gmock/gmock.h>
+#include <sys/wait.h>
 
 #include <filesystem>
 #include <fstream>
+#include <regex>
 #include <sstream>
 
 #include "tests/conformance/servers/process.hpp"
 
 namespace lockstep::real {
 namespace {
+
+constexpr int found_a_risk = W_EXITCODE(1, 0);
 
 class CampaignEngines : public testing::Test {
  protected:
@@ -42,16 +46,17 @@ class CampaignEngines : public testing::Test {
   std::string shown(const std::string& file) {
     const std::string said = file + ".json";
     std::filesystem::remove(path(said));  // run() appends
-    EXPECT_EQ(run({{LOCKSTEP_PROGRAM, "campaign", path(file), "--json"}, path(said)}), 0)
+    EXPECT_EQ(run({{LOCKSTEP_PROGRAM, "campaign", path(file), "--json"}, path(said)}), found_a_risk)
         << content(said);
-    return content(said);
+    // The suggested commands have the file's name.
+    return std::regex_replace(content(said), std::regex(file), "FILE");
   }
 
   void expect_the_whole(const std::vector<std::string>& shards) {
     run({sweep("whole.sqlite"), path("log")});
     std::vector<std::string> merge = {LOCKSTEP_PROGRAM, "merge", path("merged.sqlite")};
     for (const std::string& shard : shards) merge.push_back(path(shard));
-    EXPECT_EQ(run({merge, path("log")}), 0) << content("log");
+    EXPECT_EQ(run({merge, path("log")}), found_a_risk) << content("log");
     EXPECT_THAT(shown("whole.sqlite"), testing::HasSubstr("\"runs\": 120"));
     EXPECT_EQ(shown("merged.sqlite"), shown("whole.sqlite"));
   }

@@ -15,5 +15,5 @@ parallel "$lockstep" sweep ./sentinel_worker.py --service redis-sentinel --runs 
 [[ $(sqlite3 all.sqlite 'SELECT count(*) FROM run') == 8 ]]
 "$lockstep" campaign all.sqlite -o failures || [[ $? == 1 ]]
 "$lockstep" run failures/failure.1.toml -o again | tee said || [[ $? == 1 ]]
-grep -q "two clients thought they held the lock" said
+[[ $(tr -s ' \n' ' ' <said) == *"two clients thought they held the lock"* ]]
 "$lockstep" replay again || [[ $? == 1 ]]
