@@ -32,7 +32,10 @@ enum class FaultKindId : std::uint8_t {
   sql_error,
   http_error,
   disk_error,
-  membership
+  membership,
+  lose_message,
+  delay_message,
+  duplicate_message
 };
 
 /// In the order of FaultKindId.
@@ -41,13 +44,13 @@ inline constexpr auto fault_kind_names = std::to_array<std::string_view>(
      "clock-drift",  "partition",   "message-delay", "packet-loss",      "duplicate",
      "reorder",      "dead-thread", "sigterm",       "connection-reset", "redis-error",
      "release-race", "slow-disk",   "process-pause", "sql-error",        "http-error",
-     "disk-error",   "membership"});
+     "disk-error",   "membership",  "lose-message",  "delay-message",    "duplicate-message"});
 
 constexpr std::string_view name_of(FaultKindId id) {
   return fault_kind_names.at(static_cast<std::size_t>(id));
 }
 
-static_assert(name_of(FaultKindId::membership) == fault_kind_names.back());
+static_assert(name_of(FaultKindId::duplicate_message) == fault_kind_names.back());
 
 constexpr bool operator==(std::string_view kind, FaultKindId id) {
   return kind == name_of(id);
@@ -55,6 +58,11 @@ constexpr bool operator==(std::string_view kind, FaultKindId id) {
 
 constexpr bool changes_clock(std::string_view kind) {
   return kind == FaultKindId::clock_jump || kind == FaultKindId::clock_drift;
+}
+
+constexpr bool hits_one_message(std::string_view kind) {
+  return kind == FaultKindId::lose_message || kind == FaultKindId::delay_message ||
+         kind == FaultKindId::duplicate_message;
 }
 
 /// Whether the fault waits for a program's next call, and makes that call fail.

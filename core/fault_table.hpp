@@ -36,6 +36,7 @@ namespace lockstep {
   FORM(client_clock_jump)              \
   KIND(clock_drift)                    \
   KIND(message_delay)                  \
+  KIND(duplicate)                      \
   FORM(client_crash)                   \
   KIND(sigterm)                        \
   FORM(contention)
@@ -73,6 +74,7 @@ struct TargetParts {
   bool has_redis = true;
   bool has_http = true;
   bool has_network = true;
+  bool has_datagrams = true;
   bool has_server = true;
   bool has_disk = true;
   bool has_linked_servers = true;  // They talk to each other.
@@ -141,6 +143,7 @@ inline constexpr auto fault_table = [] {
        .when = "a connection is reset", .hits_client = true, .stress = Stress::reset,
        .precondition = Precondition::call_met_it, .needs = &TargetParts::has_network},
       {.id = FaultId::packet_loss, .name = "packet-loss", .when = "packets are lost",
+       .kinds = {"packet-loss", "lose-message"},
        .stress = Stress::packet_loss, .needs = &TargetParts::has_network,
        .measure = {amount, "{} loss", "over {} of packets are lost", 10'000}},
       {.id = FaultId::redis_error, .name = "redis-error", .when = "Redis answers with errors",
@@ -199,8 +202,10 @@ inline constexpr auto fault_table = [] {
        .stress = Stress::clock, .precondition = Precondition::rival_meanwhile,
        .measure = {amount, "{} drift", "clocks drift by over {}", 10'000'000}},
       {.id = FaultId::message_delay, .name = "message-delay", .when = "messages are delayed",
-       .needs = &TargetParts::has_network,
+       .kinds = {"message-delay", "reorder", "delay-message"}, .needs = &TargetParts::has_network,
        .measure = {amount, "a delay of {}", "messages are over {} late"}},
+      {.id = FaultId::duplicate, .name = "duplicate", .when = "a datagram arrives twice",
+       .kinds = {"duplicate", "duplicate-message"}, .needs = &TargetParts::has_datagrams},
       {.id = FaultId::client_crash, .name = "client-crash", .when = "a client crashes",
        .kinds = {"crash"}, .hits_client = true, .precondition = Precondition::later_attempt},
       {.id = FaultId::sigterm, .name = "sigterm", .when = "a client gets SIGTERM",

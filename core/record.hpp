@@ -18,6 +18,7 @@
 
 namespace lockstep {
 
+struct DatagramLog;
 struct EventLog;
 
 constexpr WorldTime never = WorldTime::max();
@@ -197,6 +198,7 @@ struct Record {
   std::optional<Starvation> starvation{};
   std::optional<PermitLeak> permit_leak{};
   bool were_permits_counted = false;  // All permits of a real program were held after the faults.
+  std::shared_ptr<const DatagramLog> datagrams{};  // null if there are none, or of a built-in lock
 };
 
 }  // namespace lockstep

@@ -106,6 +106,7 @@ class Guests {
   virtual std::vector<NodeLog> logs() const { return {}; }
   /// Called after the checkers, so that hiding a secret cannot change a verdict.
   virtual void hide_secrets(Outcome& /*outcome*/) {}
+  virtual std::string without_secrets(std::string text) const { return text; }
 };
 
 }  // namespace lockstep

@@ -26,7 +26,10 @@ enum class Variation : std::uint8_t {
   thread_switches,
   slow_holder,
   outage,
-  fault_pairs
+  fault_pairs,
+  storm,
+  reordering,
+  blackout
 };
 
 /// Something that happens in production: a fault, or a kind of load.
@@ -71,6 +74,7 @@ constexpr Condition slow_holder{FaultId::pause, "pause (beyond the waiters' time
 constexpr Condition outage{FaultId::server_restart, "server-restart (long outages)",
                            Variation::outage};
 constexpr Condition fault_pairs{FaultId::contention, "pairs of faults", Variation::fault_pairs};
+constexpr Condition storm{FaultId::contention, "storms of random faults", Variation::storm};
 constexpr Condition long_work{FaultId::long_work};
 
 constexpr Condition long_pause{FaultId::pause};
@@ -85,6 +89,9 @@ constexpr Condition lost_replies{FaultId::partition, "partition (lost replies)",
                                  Variation::lost_replies};
 constexpr Condition message_delay{FaultId::message_delay};
 constexpr Condition lost_packets{FaultId::packet_loss};
+constexpr Condition duplicates{FaultId::duplicate};
+constexpr Condition reordering{FaultId::message_delay, "message-delay (reordering)",
+                               Variation::reordering, Stress::delay};
 constexpr Condition late_reply{FaultId::late_reply};
 constexpr Condition delayed_write{FaultId::delayed_write};
 constexpr Condition connection_reset{FaultId::connection_reset};
@@ -98,6 +105,9 @@ constexpr Condition slow_commits{FaultId::slow_disk};
 constexpr Condition server_pause{FaultId::server_pause};
 constexpr Condition server_partition{FaultId::server_partition};
 constexpr Condition server_restart{FaultId::server_restart};
+constexpr Condition blackout{FaultId::server_restart,
+                             "server-restart (power loss of all servers and clients)",
+                             Variation::blackout};
 constexpr Condition disk_error{FaultId::disk_error};
 constexpr Condition membership_change{FaultId::membership};
 constexpr Condition lost_state{FaultId::state_loss};

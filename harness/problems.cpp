@@ -12,6 +12,8 @@
 #include "core/scenario.hpp"
 #include "core/shared_disk.hpp"
 #include "formats/text/suggest.hpp"
+#include "core/datagram_log.hpp"
+#include "core/fault_kinds.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "nemesis/roles.hpp"
 #include "workloads/workload.hpp"
@@ -83,7 +85,8 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
   }
   constexpr std::int64_t century = std::chrono::nanoseconds(24h * 36525).count();
   const bool length = fault.kind == "clock-jump" || fault.kind == "message-delay" ||
-                      fault.kind == "sigterm" || fault.kind == "slow-disk";
+                      fault.kind == "sigterm" || fault.kind == "slow-disk" ||
+                      hits_one_message(fault.kind);
   if (length && (fault.amount > century || fault.amount < -century)) {
     refuse("must be at most 100 years, in nanoseconds");
   }
@@ -96,7 +99,9 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
   if (share && (fault.amount < 0 || fault.amount > 1'000'000)) {
     refuse("must be from 0 to 1000000 parts per million");
   }
-  if ((fault.kind == "message-delay" || fault.kind == "slow-disk") && fault.amount < 0) {
+  if ((fault.kind == "message-delay" || fault.kind == "slow-disk" ||
+       hits_one_message(fault.kind)) &&
+      fault.amount < 0) {
     refuse("a delay cannot be negative");
   }
   if (fault.kind == "sigterm" && fault.amount < 0) refuse("a grace period cannot be negative");
@@ -200,6 +205,17 @@ void check_task(std::vector<Problem>& out, const std::string& where, const Fault
                              kind.name)});
 }
 
+void check_message_fault(std::vector<Problem>& out, const std::string& where, const Fault& fault) {
+  if (!hits_one_message(fault.kind)) {
+    out.push_back({where + ".step",
+                   "only lose-message, delay-message and duplicate-message wait for a message"});
+  }
+  if (std::ranges::count(fault.targets, "self") > 0)
+    out.push_back({where + ".targets", "name the message's sender and its receiver"});
+  if (fault.when.after != Duration::zero() || !fault.when.client.empty())
+    out.push_back({where + ".step", "a fault that waits for a message has no after or client"});
+}
+
 void check_fault(std::vector<Problem>& out, const std::string& where, const Fault& fault,
                  const Scenario& scenario, const NodeNames& names,
                  const std::vector<std::string>& nodes) {
@@ -238,6 +254,8 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
     out.push_back(
         {where + ".detail", fmt::format("the detail of redis-error must be one of {}, not \"{}\"",
                                         fmt::join(kind->details, ", "), fault.detail)});
+  } else if (fault.when.step == message_step) {
+    check_message_fault(out, where, fault);
   } else if (fault.kind != "process-pause" && !fault.detail.empty() &&
              std::ranges::count(kind->details, fault.detail) == 0) {
     out.push_back(
@@ -349,6 +367,7 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
                                     "checked",   "wrote",   "releasing"};
   steps.insert(steps.end(), backend->steps.begin(), backend->steps.end());
   steps.emplace_back(command_step);
+  steps.emplace_back(message_step);
   if (has_leaders(scenario)) steps.emplace_back(elected_step);
   if (!server_groups_of(scenario).empty()) steps.emplace_back(ready_step);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {

@@ -22,7 +22,7 @@ FaultKind faults::duplicate() {
           .summary = "datagrams on a link arrive twice; TCP connections discard the duplicate",
           .amount = "the number of affected datagrams per million",
           .details = {"", "one-way"},
-          .targets_max = 2,
+          .targets_max = 16,
           .draw = draw,
           .strike = strike_share<&sim::Trouble::duplicate_millionths>,
           .tell = tell};

@@ -59,8 +59,10 @@ struct FaultKind {
   X(crash)                      \
   X(power_loss)                 \
   X(clock_jump)                 \
-  X(duplicate)                  \
   X(reorder)                    \
+  X(lose_message)               \
+  X(delay_message)              \
+  X(duplicate_message)          \
   X(force_unlock)               \
   X(dead_thread)                \
   X(process_pause)

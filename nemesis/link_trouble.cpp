@@ -8,6 +8,14 @@ std::vector<sim::Link*> troubled_links(sim::World& world, const Fault& fault,
                                        const std::vector<sim::Node*>& targets) {
   std::vector<sim::Link*> links;
   const NodeId first = targets[0]->id();
+  if (targets.size() > 2) {
+    for (const sim::Node* from : targets) {
+      for (const sim::Node* to : targets) {
+        if (from != to) links.push_back(&world.link(from->id(), to->id()));
+      }
+    }
+    return links;
+  }
   if (targets.size() > 1) {
     links.push_back(&world.link(first, targets[1]->id()));
     if (fault.detail != "one-way") links.push_back(&world.link(targets[1]->id(), first));
@@ -48,6 +56,7 @@ Fault draw_link_fault(std::string_view kind, Random& random, const Cluster& clus
 
 std::string tell_links(const Fault& fault, const std::vector<sim::Node*>& targets) {
   if (targets.size() < 2) return "all links of " + names_of(targets);
+  if (targets.size() > 2) return "the links between " + names_of(targets);
   if (fault.detail == "one-way") {
     return "the link from " + targets[0]->name() + " to " + targets[1]->name();
   }

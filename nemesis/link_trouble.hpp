@@ -10,7 +10,8 @@
 namespace lockstep {
 
 /// The directed links that a fault with two targets is about: from the first to the second when
-/// its detail is "one-way", else both ways. With one target: all links of that node.
+/// its detail is "one-way", else both ways. With one target: all links of that node. With
+/// more than two: all links between them.
 std::vector<sim::Link*> troubled_links(sim::World& world, const Fault& fault,
                                        const std::vector<sim::Node*>& targets);
 

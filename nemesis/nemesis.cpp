@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "core/datagram_log.hpp"
 #include "nemesis/roles.hpp"
 
 namespace lockstep {
@@ -12,6 +13,10 @@ Nemesis::Nemesis(sim::World& world, const std::vector<Fault>& faults, std::vecto
   for (std::size_t i = 0; i < faults_.size(); ++i) {
     if (faults_[i].when.step.empty()) {
       schedule(i, faults_[i].when.at, nullptr);
+    } else if (const Fault& fault = faults_[i]; fault.when.step == message_step) {
+      at_messages_.emplace(
+          std::tuple(fault.targets.at(0), fault.targets.at(1), fault.detail, fault.when.occurrence),
+          i);
     } else {
       aimed_.push_back({i});
     }
@@ -31,6 +36,13 @@ bool Nemesis::on_step(sim::Node& node, std::string_view step) {
     has_scheduled = true;
   }
   return has_scheduled;
+}
+
+void Nemesis::on_message(const std::string& from, const std::string& to, const std::string& kind,
+                         std::uint32_t occurrence) {
+  if (at_messages_.empty()) return;
+  const auto [first, last] = at_messages_.equal_range({from, to, kind, occurrence});
+  for (auto aimed = first; aimed != last; ++aimed) strike(aimed->second, nullptr);
 }
 
 void Nemesis::shorten_newest() {

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "core/record.hpp"
@@ -20,6 +21,9 @@ class Nemesis {
 
   /// A client reached a step: faults aimed at it are scheduled. Returns whether there was one.
   bool on_step(sim::Node& node, std::string_view step);
+  /// A datagram is about to be sent. The faults that aim at it are injected at once.
+  void on_message(const std::string& from, const std::string& to, const std::string& kind,
+                  std::uint32_t occurrence);
   /// Schedules the fault that was just appended to the list, as if `self` had reached its step.
   void inject_newest(sim::Node& self) { schedule(faults_.size() - 1, world_.now(), &self); }
   /// Ends the newest fault that is in force after its new, shorter length.
@@ -50,6 +54,9 @@ class Nemesis {
   const std::vector<Fault>& faults_;
   std::vector<FaultSpan>& spans_;
   std::vector<Aimed> aimed_;
+  /// By sender, receiver, kind and occurrence.
+  std::multimap<std::tuple<std::string, std::string, std::string, std::uint32_t>, std::size_t>
+      at_messages_;
   std::map<std::size_t, Undo> in_force_;  // by span
   bool resting_ = false;
   const std::vector<LedSpan>* leaders_ = nullptr;

@@ -22,7 +22,7 @@ FaultKind faults::packet_loss() {
           .summary = "packets on a link are lost; TCP retransmits them, so they arrive late",
           .amount = "the number of lost packets per million",
           .details = {"", "one-way"},
-          .targets_max = 2,
+          .targets_max = 16,
           .draw = draw,
           .strike = strike_share<&sim::Trouble::loss_millionths>,
           .tell = tell};

@@ -22,7 +22,7 @@ FaultKind faults::reorder() {
           .summary = "datagrams on a link arrive out of order; TCP connections restore the order",
           .amount = "the number of affected datagrams per million",
           .details = {"", "one-way"},
-          .targets_max = 2,
+          .targets_max = 16,
           .draw = draw,
           .strike = strike_share<&sim::Trouble::reorder_millionths>,
           .tell = tell};

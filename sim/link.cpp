@@ -1,6 +1,7 @@
 #include "sim/link.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace lockstep::sim {
 namespace {
@@ -46,7 +47,8 @@ WorldTime Link::segment_arrival(WorldTime sent, WorldTime from) {
 Link::Copies Link::datagram_arrivals(WorldTime sent) {
   Copies copies;
   const Duration takes = latency(latencies_);
-  if (cut()) return copies;
+  const NextDatagram fate = std::exchange(next, {});
+  if (cut() || fate.is_lost) return copies;
   const std::uint32_t loss = profile_.loss_millionths + trouble.loss_millionths;
   if (loss != 0 && luck_.chance(loss)) return copies;
   const std::uint32_t again = profile_.duplicate_millionths + trouble.duplicate_millionths;
@@ -57,6 +59,12 @@ Link::Copies Link::datagram_arrivals(WorldTime sent) {
     at = sent + (copies.count == 0 ? takes : latency(luck_));
     if (reorder != 0 && luck_.chance(reorder)) at += luck_.between(0ns, profile_.reorder_by);
   }
+  if (fate.transit) copies.at[0] = sent + *fate.transit;
+  if (fate.transit_of_copy) {
+    copies.at[1] = sent + *fate.transit_of_copy;
+    copies.count = 2;
+  }
+  copies.is_late = copies.at[0] != sent + takes || trouble.delay_max > Duration::zero();
   return copies;
 }
 

@@ -2,6 +2,7 @@
 // One direction between two nodes: how long a message takes, and whether it gets through.
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "core/note.hpp"
@@ -21,6 +22,13 @@ struct Trouble {
   std::uint32_t loss_millionths = 0;
   std::uint32_t duplicate_millionths = 0;
   std::uint32_t reorder_millionths = 0;
+};
+
+/// What a fault has decided for the next datagram on a link.
+struct NextDatagram {
+  bool is_lost = false;
+  std::optional<Duration> transit{};
+  std::optional<Duration> transit_of_copy{};
 };
 
 /// A directed link. Its random draws are its own, by the names of its ends, and those that only a
@@ -48,10 +56,12 @@ class Link {
   struct Copies {
     WorldTime at[2];
     int count = 0;
+    bool is_late = false;  // The first copy takes longer than the link alone would.
   };
   Copies datagram_arrivals(WorldTime sent);
 
   Trouble trouble;
+  NextDatagram next;
   /// Channel halves with segments that wait for the link to be mended, in order.
   struct Stalled {
     Channel* channel;

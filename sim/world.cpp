@@ -170,7 +170,8 @@ void World::send_datagram(Node& from, NodeId to, Frame frame) {
   count_message();
   std::uint32_t sent = 0;
   if (tracing()) sent = trace(TraceKind::send, from, to, describe_frame(frame), cause_, frame);
-  const Link::Copies copies = link(from.id(), to).datagram_arrivals(now_);
+  Link& way = link(from.id(), to);
+  const Link::Copies copies = router_ ? router_(*this, way, frame) : way.datagram_arrivals(now_);
   if (copies.count == 0 && tracing()) trace(TraceKind::lose, from, to, "lost", sent);
   for (int i = 0; i < copies.count; ++i) {
     const std::uint64_t id = ++calls_made_;

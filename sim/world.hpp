@@ -141,6 +141,10 @@ class World {
     send_watcher_ = std::move(watcher);
   }
 
+  /// The router is called for each datagram, and must call Link::datagram_arrivals.
+  using DatagramRouter = std::function<Link::Copies(World& world, Link& link, const Frame& frame)>;
+  void route_datagrams(DatagramRouter router) { router_ = std::move(router); }
+
   Roles& roles() { return roles_; }
   /// These see each segment that is sent on a connection (sim/interceptor.hpp).
   std::vector<std::shared_ptr<Interceptor>>& interceptors() { return interceptors_; }
@@ -199,6 +203,7 @@ class World {
   Observer* observer_ = nullptr;
   std::function<void()> operator_;
   std::function<void(Node&, NodeId)> send_watcher_;
+  DatagramRouter router_;
   std::vector<Checkpoint> checkpoints_;
   Trace trace_;
   std::vector<std::vector<std::unique_ptr<Link>>> links_;  // by sender, then by receiver

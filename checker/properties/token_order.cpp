@@ -35,7 +35,7 @@ Verdict fell(const Case& judged, bool claimed, const Tokened& first, const Token
                   std::move(story));
 }
 
-/// Without the service's log, only a repeated token shows. One process may keep its token for
+/// Without the service's log, a repeated token shows. One process may keep its token for
 /// several holds in a row, as a leader keeps its term.
 std::optional<Verdict> repeated_token(const Case& judged) {
   std::map<std::pair<std::string, std::uint64_t>, const Belief*> first_with;
@@ -56,6 +56,43 @@ std::optional<Verdict> repeated_token(const Case& judged) {
   return std::nullopt;
 }
 
+/// Without the service's log, a grant is known to come after every hold that began by the time
+/// of its own process's previous one. Returns nothing if no two holds are ordered in this way.
+std::optional<Verdict> order_of_holds(const Case& judged) {
+  const std::vector<Belief>& beliefs = judged.record.beliefs;
+  std::map<std::pair<std::string, std::int64_t>, const Belief*> previous;  // by lock and process
+  std::map<std::string, std::vector<const Belief*>> highest;  // by lock: each new record, in order
+  bool compared = false;
+  for (const Belief& belief : beliefs) {
+    if (belief.token == 0 || belief.shared) continue;
+    std::vector<const Belief*>& records = highest[belief.lock];
+    const Belief* const own = std::exchange(previous[{belief.lock, belief.process}], &belief);
+    // Another thread may have been granted the lock long before it reported its hold.
+    const bool is_next_turn = own != nullptr && own->holder == belief.holder &&
+                              own->to <= belief.from && own->token != belief.token;
+    const auto later =
+        is_next_turn ? std::ranges::upper_bound(records, own->from, {}, &Belief::from)
+                     : records.begin();
+    if (later != records.begin()) {
+      const Belief& earlier = **std::prev(later);
+      compared = true;
+      if (belief.token < earlier.token) {
+        EvidenceList story(judged);
+        story.believed(earlier);
+        story.believed(belief);
+        std::string what = fmt::format("{} received token {} for {} at {}, after {} had token {}",
+                                       story.who(belief.process), belief.token, belief.lock,
+                                       at_text(belief.from), story.who(earlier.process),
+                                       earlier.token);
+        return violated(true, belief.from, std::move(what), std::move(story));
+      }
+    }
+    if (records.empty() || belief.token > records.back()->token) records.push_back(&belief);
+  }
+  if (!compared) return std::nullopt;
+  return holds(true, "no token was issued twice, and tokens increased from hold to hold");
+}
+
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
   const bool claimed = judged.claims.ordered_token;
@@ -73,8 +110,9 @@ Verdict judge(const Case& judged) {
     if (grant != nullptr) all.push_back({grant, &belief});
   }
   if (all.empty()) {
-    const auto repeated = judged.claims.includes_clients ? repeated_token(judged) : std::nullopt;
-    return repeated.value_or(without_service_log(judged, claimed));
+    if (!judged.claims.includes_clients) return without_service_log(judged, claimed);
+    if (std::optional<Verdict> repeated = repeated_token(judged)) return std::move(*repeated);
+    return order_of_holds(judged).value_or(without_service_log(judged, claimed));
   }
   sort_stably_by(all, &Tokened::grant);
   std::vector<const Tokened*> highest;  // of each lock

@@ -1,9 +1,11 @@
 #include "engine/test/investigation.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <tuple>
 
 #include "core/cancellation.hpp"
+#include "core/fault_kinds.hpp"
 #include "engine/named_scenarios.hpp"
 #include "engine/single_run.hpp"
 #include "engine/test/acceptance.hpp"
@@ -90,6 +92,9 @@ void Investigation::measure_margin() {
   if (scale == nullptr || finding_.kind != FindingKind::risk || !job.measures_margins ||
       !finding_.run.failure.empty() || std::exchange(is_measured_, true))
     return;
+  // Single messages have no size to vary.
+  const auto hits_message = [](const Fault& fault) { return hits_one_message(fault.kind); };
+  if (type_.is_program && std::ranges::any_of(reduction_.scenario().faults, hits_message)) return;
   if (job.accepted.margins.contains(finding_.id))
     finding_.relied_on = job.accepted.margins.at(finding_.id);
   const TestProgress::Phase phase(context_.progress, "measuring the margin of " + finding_.id);

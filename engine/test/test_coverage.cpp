@@ -6,6 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "core/point.hpp"
+#include "engine/test/message_coverage.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "harness/assess/status/obligations.hpp"
 #include "harness/run.hpp"
@@ -126,7 +127,8 @@ TestReport coverage_report(const assess::Plan& plan, const assess::Findings& fin
     report.points[point.substr(point_prefix.size())] = coverage;
   }
   for (const assess::Condition& condition : findings.tested) {
-    report.tested.emplace_back(condition.summary);
+    if (std::ranges::count(report.tested, condition.summary) == 0)
+      report.tested.emplace_back(condition.summary);
     if (condition.id != FaultId::contention) report.faults.emplace(condition.summary);
   }
   report.blocked_by_crash = findings.blocked;
@@ -135,6 +137,7 @@ TestReport coverage_report(const assess::Plan& plan, const assess::Findings& fin
   report.has_no_lease = !type.is_program && (!claims.expires || claims.held_by_connection);
   if (type.lease_is_known && !report.has_no_lease) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
+  if (type.is_program) report.facts = message_facts(findings.evidence, plan);
   if (!findings.excused_error.empty()) {
     report.warnings.push_back("the program exited with an error under " + findings.excused_error);
   }

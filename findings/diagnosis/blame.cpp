@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <span>
 
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "findings/diagnosis/servers.hpp"
@@ -14,6 +16,18 @@ namespace lockstep {
 namespace {
 
 constexpr std::size_t most_named_faults = 2;
+constexpr std::size_t most_named_messages = 3;
+
+/// "The network lost 20% and duplicated 5% of the messages. "; empty for a reliable one.
+std::string describe_noise(const NetworkProfile& network) {
+  std::vector<std::string> parts;
+  for (const auto& [verb, share] : {std::pair("lost", network.loss_millionths),
+                                    {"duplicated", network.duplicate_millionths},
+                                    {"reordered", network.reorder_millionths}}) {
+    if (share > 0) parts.push_back(fmt::format("{} {:.3g}%", verb, share / 1e4));
+  }
+  return parts.empty() ? "" : "The network " + listed(parts) + " of the messages. ";
+}
 
 /// Lists the nodes, with "all 3 servers" in place of the names of all servers.
 std::string list_nodes(const Record& record, std::vector<std::string> nodes) {
@@ -154,6 +168,7 @@ const FaultSpan* Blame::suspect_between(WorldTime from, WorldTime to, std::strin
 bool Blame::needs_no_fault() const {
   if (const Counterfactual* calm = run_without_faults()) return !prevents_failure(*calm);
   const bool is_simulated = outcome_.stats.events > 0;  // imported logs do not show faults
+  if (is_noisy(outcome_.scenario.network)) return false;
   return is_simulated && std::ranges::all_of(outcome_.record.faults, [&](const FaultSpan& fault) {
            return is_cleared(fault);
          });
@@ -167,8 +182,11 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
     if (is_needed(*fault)) needed.push_back(&*fault);
   }
   // Beside the decisive fault, one that ended earlier is usually needed only for its timing.
+  const bool has_messages = std::ranges::any_of(
+      needed, [](const FaultSpan* fault) { return hits_one_message(fault->kind); });
   if (std::erase(needed, main) > 0) {
-    std::erase_if(needed, [&](const FaultSpan* fault) { return fault->to < failure_.from; });
+    std::erase_if(
+        needed, [&](const FaultSpan* fault) { return fault->to < failure_.from && !has_messages; });
     needed.insert(needed.begin(), main);
   }
   // A pause at the very start only decides which client comes first.
@@ -182,7 +200,8 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
       return other->fault == fault->fault ||
              describe_fault(outcome_, *other) == describe_fault(outcome_, *fault);
     });
-    if (!is_repeated && named.size() < most_named_faults) named.push_back(fault);
+    if (!is_repeated && named.size() < (has_messages ? most_named_messages : most_named_faults))
+      named.push_back(fault);
   }
   std::ranges::sort(named);
   return named;
@@ -191,6 +210,8 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
 std::string Blame::cause(const Reason& reason) const {
   const std::vector<const FaultSpan*> named = faults_to_name(reason.decisive);
   const std::string alone = sentence_case(reason.clause) + ".";
+  const std::string noise = needs_no_fault() ? "" : describe_noise(outcome_.scenario.network);
+  if (named.empty() && !noise.empty()) return noise + alone;
   if (named.empty()) {
     const bool says_so = alone.find("without any fault") != std::string::npos;
     if (needs_no_fault()) return alone + (says_so ? "" : " This happens without any fault.");
@@ -201,11 +222,21 @@ std::string Blame::cause(const Reason& reason) const {
   const FaultSpan& first = *named.front();
   const std::string start = describe_fault(outcome_, first);
   if (named.size() > 1) {
-    return fmt::format("{}, and {}. {}", sentence_case(start),
-                       describe_fault(outcome_, *named.back()), alone);
+    std::string list = noise + sentence_case(start);
+    for (const FaultSpan* fault : std::span(named).subspan(1))
+      list += (fault == named.back() ? ", and " : ", ") + describe_fault(outcome_, *fault);
+    const auto more = std::ranges::count_if(outcome_.record.faults, [&](const FaultSpan& fault) {
+      return hits_one_message(fault.kind) && is_needed(fault) &&
+             std::ranges::count(named, &fault) == 0;
+    });
+    if (more > 0) {
+      list += fmt::format(". The failure needs faults of {} too",
+                          counted(static_cast<std::uint64_t>(more), "other message"));
+    }
+    return list + ". " + alone;
   }
   const bool is_simple = reason.clause.find_first_of(",:\"") == std::string::npos;
-  if (!is_simple) return sentence_case(start) + ". " + alone;
+  if (!is_simple || !noise.empty()) return noise + sentence_case(start) + ". " + alone;
   const bool has_subject = first.targets.size() == 1 && start.starts_with(first.targets[0] + " ");
   return fmt::format("{}, and {}.", sentence_case(start),
                      has_subject ? with_pronoun(reason.clause, first.targets[0]) : reason.clause);

@@ -97,12 +97,14 @@ void add_story_steps(const Story& story, const Record& record, std::vector<Story
   for (const StoryStep& step : story.steps) {
     const auto own = std::ranges::find_if(steps, [&](const StoryStep& one) {
       return (step.source.of != Source::Of::none && one.source == step.source) ||
+             (step.detail.message && one.detail.message == step.detail.message) ||
              (one.at == step.at && one.who == step.who && one.text == step.text);
     });
     const bool is_merged = story.reason.has_lock_history && !story.reason.is_whole_story;
     if (is_merged && own != steps.end()) {
       if (own->mark.empty()) own->mark = step.mark;
       own->flag = step.flag;
+      if (step.detail.message) own->importance = std::max(own->importance, step.importance);
     } else if (!is_merged || step.source.of != Source::Of::service || !step.mark.empty() ||
                record.service[step.source.index].by < 0) {
       steps.push_back(step);

@@ -456,6 +456,12 @@ Reason foreign_release_reason(const Record& record, const ServiceEvent& end) {
     if (&event == &end) break;
     if (event.lock == end.lock && event.holder == end.by) own = &event;
   }
+  if (const std::string client = client_name(record, end.by);
+      end.by > end.holder && client == client_name(record, end.holder)) {
+    return {Assumption::release_of_its_own, source_of(record.service, end),
+            fmt::format("{} released the {} that it had acquired before its restart", client,
+                        record.claims.semaphore ? "permit" : "lock")};
+  }
   const bool lost = own != nullptr && own->change == GrantChange::expired;
   return {Assumption::release_of_its_own, source_of(record.service, end),
           fmt::format("{} released {}'s {}{}", client_name(record, end.by),

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/reason.hpp"
 #include "findings/diagnosis/reason_of_cluster.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
@@ -299,7 +300,7 @@ Reason recorded_reason(const Outcome& outcome, const Failure& failure) {
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
   Reason reason = recorded_reason(outcome, failure);
   const auto refine = uses_real_programs(outcome.scenario) ? program_reason : plugin_reason;
-  reason = refine(outcome, failure, std::move(reason));
+  reason = datagram_reason(outcome, failure, refine(outcome, failure, std::move(reason)));
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
   // Peers that grant the lock to each other would also issue the tokens, and with the same flaw.

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
+#include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/incident_facts.hpp"
 #include "findings/diagnosis/timeline_lanes.hpp"
 #include "findings/diagnosis/traced.hpp"
@@ -345,6 +347,8 @@ std::string change_text(const Outcome& outcome, const ServiceEvent& event) {
       return fmt::format("{} {}'s lease{}", is_foreign ? "changes" : "renews", holder, by);
     case GrantChange::released:
       if (!is_foreign) return fmt::format("releases {}'s lock", holder);
+      if (event.by > event.holder && client_name(record, event.by) == holder)
+        return fmt::format("lets {} release its lock from before its restart", holder);
       return fmt::format("lets {} release {}'s lock", client_name(record, event.by), holder);
     case GrantChange::evicted: return fmt::format("evicts {}'s lock", holder);
     case GrantChange::forgotten: return fmt::format("loses {}'s lock", holder);
@@ -399,6 +403,7 @@ StoryStep access_step(const Record& record, const ResourceEvent& event) {
 }
 
 StoryStep fault_step(const Outcome& outcome, const FaultSpan& fault) {
+  if (hits_one_message(fault.kind)) return step_of_message(outcome, fault);
   StoryStep step{.at = fault.from,
                  .kind = StepKind::fault,
                  .who = "nemesis",

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "backends/backend.hpp"
+#include "core/datagram_log.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/scenario.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/reason.hpp"
@@ -63,18 +65,28 @@ class FaultReduction {
       if (span.from <= failure.to) kept_.insert(span.fault);
       if (span.from <= failure.to && span.to >= failure.from) concurrent_.insert(span.fault);
     }
+    // Each message is a fault of its own, and a failure may need several.
+    const auto hits_message = [](const FaultSpan& span) { return hits_one_message(span.kind); };
+    if (std::ranges::any_of(outcome.record.faults, hits_message)) most_runs_ *= 2;
     const Source decisive = find_reason(outcome, failure).decisive;
     if (decisive.of == Source::Of::fault) suspect_ = {outcome.record.faults[decisive.index].fault};
   }
 
   std::vector<Counterfactual> reduce() && {
     // Without an idle pause, the programs would work for all that time.
-    if (outcome_.record.faults.empty() || has_idle_pause(outcome_.scenario)) return {};
-    if (auto calm = result_with({})) {
+    const bool has_noise = is_noisy(outcome_.scenario.network);
+    if ((outcome_.record.faults.empty() && !has_noise) || has_idle_pause(outcome_.scenario))
+      return {};
+    if (auto calm = has_noise ? result_on_reliable_network() : result_with({})) {
       calm->change = "without any fault";
       calm->calm = true;
       found_.push_back(std::move(*calm));
       if (recurs(found_.back())) return std::move(found_);
+    }
+    if (const auto noise_alone = has_noise && !kept_.empty() ? result_with({}) : std::nullopt;
+        noise_alone && recurs(*noise_alone)) {
+      for (const std::size_t fault : kept_) record(fault, *noise_alone);
+      return std::move(found_);
     }
     // Most failures need only the fault that the record points to, or those that were active.
     if (!keep_only(suspect_)) keep_only(concurrent_);
@@ -115,6 +127,13 @@ class FaultReduction {
     for (const std::size_t fault : faults)
       scenario.faults.push_back(outcome_.scenario.faults[fault]);
     return results_[faults] = compare_runs(outcome_, failure_, runs_.run_one(scenario));
+  }
+
+  std::optional<Counterfactual> result_on_reliable_network() {
+    Scenario scenario = outcome_.scenario;
+    scenario.faults.clear();
+    scenario.network = without_noise(scenario.network);
+    return compare_runs(outcome_, failure_, runs_.run_one(scenario));
   }
 
   void record(std::size_t fault, Counterfactual result) {

@@ -274,7 +274,8 @@ bool has_requested_runs(const Findings& findings, std::uint64_t requested) {
 
 bool is_enough(const Findings& findings, const Plan& plan, const SearchOptions& options) {
   if (has_final_bug(findings, options)) return true;
-  if (!plan.is_complete() || (plan.has_search_left() && !findings.has_bug())) return false;
+  if (!plan.is_complete() || (plan.has_search_left(options.runs == 1) && !findings.has_bug()))
+    return false;
   if (options.runs) return has_requested_runs(findings, *options.runs);
   const Duration budget =
       findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/fault_kinds.hpp"
 #include "harness/assess/plan/matrix_runs.hpp"
 #include "harness/assess/status/contract.hpp"
 
@@ -107,6 +108,14 @@ struct Trial {
   /// For each fault of a model's scenario, the condition that it stands for. A fault that only
   /// prepares another one has a condition of its own here, which `conditions` may lack.
   std::vector<Condition> fault_conditions{};
+  /// Clients that the plan has added. Peers form a fixed group, so their run is repeated without.
+  std::int64_t added_clients = 0;
+  /// The selected faults of single messages, with which a smaller run may show the same failure.
+  std::vector<FaultKindId> message_faults{};
+
+  bool is_storm() const {
+    return std::ranges::count(conditions, Variation::storm, &Condition::variation) > 0;
+  }
 
   /// Whether a holder is paused during a server's fault until a rival comes by. That pause may
   /// outlast the lease, and so cause a failure by itself.

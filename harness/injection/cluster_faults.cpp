@@ -200,10 +200,14 @@ bool names_process(const ServerGroup& group) {
 
 using Target = ClusterRecipe::Aim;
 const ClusterRecipe all_recipes[] = {
-    {"server-pause (leader)", "pause", Target::leader, pause_leader},
-    {lagging_failover_recipe, "partition", Target::leader, fail_over_with_lag, has_nodes<2>, true},
-    {leader_crash_recipe, "crash", Target::leader, crash_leader},
-    {"server-partition (leader)", "partition", Target::leader, isolate_leader},
+    {"server-pause (leader)", "pause", Target::leader, pause_leader, nullptr, false,
+     "server-pause (one server)"},
+    {lagging_failover_recipe, "partition", Target::leader, fail_over_with_lag, has_nodes<2>, true,
+     "server-restart (after a partition)"},
+    {leader_crash_recipe, "crash", Target::leader, crash_leader, nullptr, false,
+     "server-restart (crash of one)"},
+    {"server-partition (leader)", "partition", Target::leader, isolate_leader, nullptr, false,
+     "server-partition (one server)"},
     {"server-restart (power loss of all)", "power-loss", Target::servers, cut_power_of_all},
     {"slow-disk", "slow-disk", Target::servers, slow_down_disk},
     {"server-partition (one-way)", "partition", Target::servers, cut_one_way},
@@ -213,7 +217,8 @@ const ClusterRecipe all_recipes[] = {
     {"server-partition (bridge)", "partition", Target::servers, cut_with_bridge, has_nodes<3>},
     {"server-partition (ring)", "partition", Target::servers, cut_into_ring, has_nodes<4>},
     {"server-restart (power loss of one)", "power-loss", Target::servers, cut_power_of_one},
-    {"server-pause (follower)", "pause", Target::servers, disturb_follower, has_nodes<2>},
+    {"server-pause (follower)", "pause", Target::servers, disturb_follower, has_nodes<2>, false,
+     "server-pause (another server)"},
     {"message-delay", "message-delay", Target::servers, delay_links},
     {"packet-loss", "packet-loss", Target::servers, lose_packets},
     {"clock-drift", "clock-drift", Target::servers, drift_clock},

@@ -50,6 +50,7 @@ struct ClusterRecipe {
   std::vector<Fault> (*make)(const EpisodeTarget& target, Random& random);
   bool (*fits)(const ServerGroup& group) = nullptr;  // If it is null, every group fits.
   bool must_be_first = false;
+  std::string_view summary_without_leader{};  // if `summary` names a role
 };
 
 // The summaries of the recipes that replace a dead leader.

@@ -25,6 +25,15 @@
 namespace lockstep::workers {
 namespace {
 
+/// Returns "client-1,client-3" for client-2.
+std::string names_of_peers(const std::vector<Guests::Place>& clients, const std::string& self) {
+  std::string names;
+  for (const Guests::Place& client : clients) {
+    if (client.name != self) names.append(names.empty() ? "" : ",").append(client.name);
+  }
+  return names;
+}
+
 /// How long until a program that failed is started again. As Kubernetes has it, it takes longer
 /// each time, until the program has been of use.
 constexpr Duration first_restart = 1s;
@@ -169,6 +178,8 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   programs::Program program = program_for(env);
   program.may_be_copied = true;
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
+  if (host_->servers.empty() && host_->record.cluster.groups.empty())
+    program.environment.push_back("LOCKSTEP_PEERS=" + names_of_peers(host_->clients, env.name()));
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   if (host_->inspection != nullptr) prepare_inspection(*host_->inspection, env, program);
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));

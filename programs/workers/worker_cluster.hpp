@@ -46,6 +46,9 @@ class WorkerCluster : public Guests {
   }
   std::vector<NodeLog> logs() const override;
   void hide_secrets(Outcome& outcome) override;
+  std::string without_secrets(std::string text) const override {
+    return mask_.in_text(std::move(text));
+  }
 
  protected:
   /// Makes the servers known to the programs.

@@ -32,8 +32,11 @@ std::string coverage_text(const TestReport& report) {
   const std::string shard =
       report.shards > 1 ? fmt::format("shard {} of {}", report.shard, report.shards) : "";
   std::vector<std::string> parts;
-  if (!report.points.empty()) {
-    const CoverageCounts counts = coverage_of(report);
+  const CoverageCounts counts = coverage_of(report);
+  // A bug ends the test, so the trials that were left say nothing about it.
+  const bool was_ended_by_bug =
+      status_of(report) == TestStatus::bug && counts.made_trials < counts.trials;
+  if (!report.points.empty() && !was_ended_by_bug) {
     parts.push_back(fmt::format(
         "{} of {}, {} of fault, {} of {}{}", counts.covered_points, counted(counts.points, "point"),
         counted(report.faults.size(), "kind"), counts.made_trials,

@@ -183,7 +183,8 @@ class HistorySteps {
     if (!are_holds_reported_) return;
     const std::string lane = lane_of_hold(history_, hold, record_);
     steps_.push_back(start_of_hold(hold, lane, record_));
-    if (history_.data.admission_of(hold) == nullptr && history_.holds.size() > 1)
+    if (history_.data.admission_of(hold) == nullptr && history_.holds.size() > 1 &&
+        !record_.datagrams)
       steps_.back().text += " without any request";
     const StepDetail end{.lane = lane, .lock = hold.lock, .holder = lane};
     if (hold.to <= std::min(history_.until, record_.ended_at)) {

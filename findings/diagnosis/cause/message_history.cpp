@@ -6,6 +6,7 @@
 #include <ranges>
 #include <set>
 
+#include "core/datagram_log.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
@@ -36,12 +37,19 @@ class MessageHistory {
     const Trace& trace = outcome.trace;
     // Programs have their own events for what they send to servers.
     const bool has_only_peers = uses_real_programs(outcome.scenario);
+    std::set<std::pair<std::string, std::string>> datagram_links;  // Datagrams leave no events.
+    if (record_.datagrams) {
+      for (const SentDatagram& one : record_.datagrams->sent) {
+        if (is_client(one.from) || is_client(one.to)) datagram_links.emplace(one.from, one.to);
+      }
+    }
     for (const TraceEntry& entry : trace.entries) {
       if (entry.kind != TraceKind::receive || entry.cause == 0) continue;
       const TraceEntry& sending = trace.entries.at(entry.cause - 1);
       TracedMessage message{entry.cause - 1U, entry.at, trace.nodes[entry.peer],
                             trace.nodes[entry.node], sending.text};
-      const bool counts = has_only_peers ? is_client(message.from) && is_client(message.to)
+      const bool counts = has_only_peers ? (is_client(message.from) && is_client(message.to)) ||
+                                               datagram_links.contains({message.from, message.to})
                                          : message.from != "resource" && message.to != "resource";
       if (sending.kind == TraceKind::send && counts && !is_control_segment(message.text))
         messages_.push_back(std::move(message));

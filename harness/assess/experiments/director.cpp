@@ -11,6 +11,7 @@
 #include "core/point.hpp"
 #include "core/scenario.hpp"
 #include "harness/assess/experiments/wait_order.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/assess/status/lock_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/fault_director.hpp"
@@ -293,6 +294,11 @@ TrialRun run_trial(const Trial& trial, const Bounds& bounds) {
   const RunOptions options{.event_limit = bounds.events,
                            .director = has_director ? &director : nullptr};
   made.outcome = run(trial.scenario, options);
+  if (trial.added_clients > 0 && has_peers(made.outcome.record)) {
+    Trial fixed_group = trial;
+    fixed_group.scenario.clients -= std::exchange(fixed_group.added_clients, 0);
+    return run_trial(fixed_group, bounds);
+  }
   made.could_fail = preconditions_met(trial, made);
   return made;
 }

@@ -10,7 +10,10 @@
 #include "core/scenario.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/assess/experiments/storm_shrinking.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/directed/load_shrinking.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/shrink.hpp"
 
 namespace lockstep::assess {
@@ -114,6 +117,27 @@ void Reduction::end_at_failure() {
   if (shorter != scenario_) keep(std::move(shorter));
 }
 
+void Reduction::shrink_many_faults() {
+  const auto hits_message = [](const Fault& fault) { return hits_one_message(fault.kind); };
+  const bool has_many =
+      failed_.trial.is_storm() || std::ranges::any_of(scenario_.faults, hits_message);
+  // A risk keeps its faults, because its margin is their size.
+  const bool may_name_messages = symptom_.kind == FindingKind::bug && !scenario_.faults.empty() &&
+                                 failed_.trial.attempts.empty() &&
+                                 (type_.is_program || needs_plug_in(scenario_));
+  if ((!has_many && !may_name_messages) || (!best_ && !keep(scenario_))) return;
+  if (!has_many && !best_->record.datagrams) return;
+  const auto time_of_failure = [this]() -> std::optional<Duration> {
+    const Verdict* const verdict = violation_of(*best_, symptom_.property);
+    if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property))
+      return std::nullopt;
+    return *verdict->at - best_->record.cluster.ready_at;
+  };
+  shrink_storm({[this]() -> const Outcome& { return *best_; }, time_of_failure,
+                [this](Scenario one) { return keep(std::move(one)); }},
+               type_.lease_is_known ? type_.lease : 0s, failed_.trial.message_faults);
+}
+
 /// A control that fails too shows that the failure needs no fault.
 void Reduction::try_controls() {
   constexpr std::uint64_t seeds_for_a_bug = 3;
@@ -161,8 +185,9 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
     // A run that is too short for its work would also break an invariant once the program is fixed.
     if (symptom_.property == "invariants" && one.faults == scenario_.faults) continue;
     // With a single replica, a fix that only works within one process would pass the saved case.
-    const bool keeps_rivals =
-        !type_.is_program || one.clients == scenario_.clients || one.clients > 1;
+    // Peers would wait for the missing one.
+    const bool keeps_rivals = !type_.is_program || one.clients == scenario_.clients ||
+                              (one.clients > 1 && !(best_ && has_peers(best_->record)));
     if (one.workload_settings.number(operations) == count && keeps_rivals)
       smaller.push_back(std::move(one));
   }
@@ -176,6 +201,7 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
 }
 
 void Reduction::shrink() {
+  shrink_many_faults();
   if (failed_.run) {
     isolate_attempt();
     end_at_failure();

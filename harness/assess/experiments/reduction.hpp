@@ -37,6 +37,7 @@ class Reduction {
   bool keep(Scenario scenario);
   void isolate_attempt();
   void end_at_failure();
+  void shrink_many_faults();
   void try_controls();
   bool shrink_load();
   std::vector<Scenario> smaller_scenarios() const;

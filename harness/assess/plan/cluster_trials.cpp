@@ -10,17 +10,14 @@ constexpr int overlapping_runs_per_pass = 2;
 
 using Recipes = std::vector<const ClusterRecipe*>;
 
-Condition condition_of_recipe(const ClusterRecipe* recipe) {
-  return {.id = FaultId::failover, .summary = recipe->summary, .recipe = recipe};
-}
-
 }  // namespace
 
 ClusterTrials::ClusterTrials(const Outcome& observed, const Profile& profile,
                              const FaultSelection& selection)
     : base_(observed.scenario),
       facts_(cluster_facts_of(base_)),
-      names_overlaps_(selection.has(conditions::overlapping_faults)) {
+      has_leader_(!observed.record.leaders.empty() || !facts_.has_separate_clients()),
+      names_overlaps_(has_leader_ && selection.has(conditions::overlapping_faults)) {
   const Record& record = observed.record;
   facts_.was_observed = true;
   facts_.has_holds = !record.beliefs.empty();
@@ -43,7 +40,11 @@ ClusterTrials::ClusterTrials(const Outcome& observed, const Profile& profile,
     const bool is_at_points = recipe->aim == ClusterRecipe::Aim::client && facts_.has_holds;
     // It needs a leader before the first hold.
     const bool lacks_leader = recipe->must_be_first && has_peers_;
-    if (selection.has(*recipe) && !is_at_points && !lacks_leader) recipes_.push_back(recipe);
+    // ProtocolTrials does that to each kind of message.
+    const bool is_at_messages =
+        profile.reports_holds && (recipe->kind == "duplicate" || recipe->kind == "reorder");
+    if (selection.has(*recipe) && !is_at_points && !lacks_leader && !is_at_messages)
+      recipes_.push_back(recipe);
   }
 }
 
@@ -74,6 +75,13 @@ std::vector<std::vector<Trial>> ClusterTrials::of_one_pass() const {
   for (int i = 0; i < overlapping_runs_per_pass && !recipes_.empty(); ++i)
     lists[1].push_back(trial_of(draw_schedule(random)));
   return lists;
+}
+
+Condition ClusterTrials::condition_of_recipe(const ClusterRecipe* recipe) const {
+  const bool is_renamed = !has_leader_ && !recipe->summary_without_leader.empty();
+  return {.id = FaultId::failover,
+          .summary = is_renamed ? recipe->summary_without_leader : recipe->summary,
+          .recipe = recipe};
 }
 
 Schedule::Episode ClusterTrials::draw_episode(Random& random) const {

@@ -26,6 +26,7 @@ class ClusterTrials final : public ScheduleSource {
 
  private:
   Trial trial_of(const std::vector<const ClusterRecipe*>& recipes, std::uint64_t seed) const;
+  Condition condition_of_recipe(const ClusterRecipe* recipe) const;
   void finish(Trial& trial, const Episodes& episodes) const;
   void name_peers(Fault& fault) const;
 
@@ -34,6 +35,7 @@ class ClusterTrials final : public ScheduleSource {
   std::vector<const ClusterRecipe*> recipes_;
   Duration slow_start_{};  // by which the first hold comes later than episodes assume
   bool has_peers_ = false;
+  bool has_leader_ = false;  // Among peers, the holder counts as one.
   bool names_overlaps_ = false;
 };
 

@@ -1,9 +1,12 @@
 #include "harness/assess/plan/guided_search.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <map>
 #include <utility>
 
+#include "core/datagram_log.hpp"
 #include "core/digest.hpp"
 #include "harness/assess/plan/profile.hpp"
 
@@ -11,6 +14,20 @@ namespace lockstep::assess {
 namespace {
 
 constexpr std::size_t most_episodes = 5;
+
+/// A digest of each three kinds of message that have reached one node in a row.
+std::set<std::uint64_t> orders_of_messages(const DatagramLog& log) {
+  std::set<std::uint64_t> orders;
+  std::map<std::string_view, std::array<std::string_view, 3>> latest;  // by node
+  for (const Arrival& arrival : arrivals_in(log)) {
+    auto& kinds = latest[arrival.datagram->to];
+    kinds = {kinds[1], kinds[2], arrival.datagram->kind};
+    Digest order;
+    for (const std::string_view kind : kinds) order.fold(kind);
+    orders.insert(order.value());
+  }
+  return orders;
+}
 
 }  // namespace
 
@@ -42,6 +59,8 @@ std::vector<Trial> GuidedSearch::next_round(std::size_t size) {
 
 void GuidedSearch::learn(const Outcome& outcome) {
   const std::size_t novelty = outcome.gave_up.empty() ? add_new_behavior(outcome) : 0;
+  ++novelty_.runs;
+  if (novelty > 0) novelty_.last_new_run = novelty_.runs;
   if (novelty > 0) source_->learn(outcome);
   if (novelty > 0) kept_.push_back({std::move(running_.front()), novelty});
   running_.pop_front();
@@ -56,6 +75,7 @@ std::size_t GuidedSearch::add_new_behavior(const Outcome& outcome) {
     name.fold(point.name);
     seen_.insert(name.value());
   }
+  if (outcome.record.datagrams) seen_.merge(orders_of_messages(*outcome.record.datagrams));
   return seen_.size() - before;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// The search behind the plan. It keeps the schedules that reach new points or new log patterns, and
-// varies them, as Mallory does (Meng et al., CCS 2023).
+// The search behind the plan. It keeps the schedules that reach new points, log patterns or orders
+// of messages, and varies them, as Mallory does (Meng et al., CCS 2023).
 
 #include <cstdint>
 #include <deque>
@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/schedule.hpp"
 
 namespace lockstep::assess {
@@ -24,6 +25,7 @@ class GuidedSearch {
   std::vector<Trial> next_round(std::size_t size = usual_round);
   /// Must be called for each trial of the round, in order.
   void learn(const Outcome& outcome);
+  SearchNovelty novelty() const { return novelty_; }
 
  private:
   struct Kept {
@@ -40,6 +42,7 @@ class GuidedSearch {
   std::deque<Schedule> running_;
   std::vector<Kept> kept_;
   std::set<std::uint64_t> seen_;
+  SearchNovelty novelty_;
 };
 
 }  // namespace lockstep::assess

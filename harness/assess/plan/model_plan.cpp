@@ -8,6 +8,7 @@
 #include "core/fault_kinds.hpp"
 #include "harness/assess/plan/model_injections.hpp"
 #include "harness/assess/plan/plan.hpp"
+#include "harness/assess/plan/storm.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
@@ -122,6 +123,7 @@ class ModelPlan final : public Plan {
       for (const Injection& injection : injections_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
+      if (has_datagrams_) add_storms(trials);
       if (round_ == 1) {
         const std::vector<Trial> alone = trials_without_other_faults(trials);
         add_matrix_runs(trials);
@@ -143,6 +145,7 @@ class ModelPlan final : public Plan {
 
   void learn(const Trial&, const Outcome& outcome) override {
     events_of_probes_ += outcome.stats.events;
+    has_datagrams_ |= outcome.record.datagrams != nullptr;
     const auto ends = std::ranges::count(outcome.record.beliefs, BeliefEnd::deadline, &Belief::end);
     // A timer may end a session's hold, but it does not fire while its process is paused.
     const bool overlaps = std::ranges::any_of(outcome.verdicts, [](const Verdict& verdict) {
@@ -248,6 +251,46 @@ class ModelPlan final : public Plan {
       if (i % 4 == 0 && !is_given("patience")) {
         trials.push_back(make({{acquire_timeouts, impatient_clients}}, usual_));
       }
+    }
+  }
+
+  /// Each round also has the faults of datagrams alone, so that each counts as tested.
+  void add_storms(std::vector<Trial>& trials) {
+    constexpr std::int64_t leases_per_storm = 24;
+    const NodeNames names = node_names(options_.base);
+    const StormTarget target{.clients = names.clients,
+                             .servers = names.servers,
+                             .lease = type_.lease,
+                             .has_datagrams = true};
+    const auto add = [&](const auto& add_faults) {
+      RunShape shape = usual_;
+      shape.lease = type_.lease;
+      Trial trial = make({{conditions::storm, aim::calm}}, shape);
+      Scenario& scenario = trial.scenario;
+      if (!is_given("duration")) scenario.duration = leases_per_storm * type_.lease;
+      if (!is_given("operations"))
+        aim::put_if_there(scenario.workload_settings, "operations", std::int64_t{0});
+      scenario.clients = options_.base.clients;
+      trial.conditions.clear();
+      add_faults(trial, Random(scenario.seed, "storm"));
+      if (trial.conditions.empty()) return;
+      trial.conditions.push_back(conditions::storm);
+      trials.push_back(with_implied_conditions(std::move(trial)));
+    };
+    const auto storm_of = [&](auto... only) {
+      return [&, only...](Trial& trial, Random random) {
+        Storm(target, selection_, random.fork(1), only...)
+            .add_to(trial, 0s, trial.scenario.duration, random);
+      };
+    };
+    for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
+      add(storm_of(Hazard::duplicates));
+      add(storm_of(Hazard::reordering));
+      add([&](Trial& trial, Random random) {
+        const Duration at = random.between(type_.lease, trial.scenario.duration / 2);
+        add_blackout(trial, target, selection_, target.trigger_at(at), type_.lease / 10);
+      });
+      for (int mixed = 0; mixed < 4; ++mixed) add(storm_of());
     }
   }
 
@@ -414,6 +457,7 @@ class ModelPlan final : public Plan {
   std::uint64_t events_of_probes_ = 0;
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
   std::set<std::string> unselected_pairs_;    // of faults that are never tried alone
+  bool has_datagrams_ = false;
   bool stops_late_ = false;
   bool is_unaware_of_session_ = false;  // by design, and not by a defect
 };

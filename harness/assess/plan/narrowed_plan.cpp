@@ -129,6 +129,10 @@ std::vector<Trial> NarrowedPlan::selected(std::vector<Trial> trials) const {
         !std::all_of(trial.conditions.begin(),
                      trial.conditions.end() - (trial.needs_long_work ? 1 : 0), is_selected);
     trial.is_silent |= !std::ranges::all_of(trial.fault_conditions, is_selected);
+    if (is_selected(conditions::lost_packets))
+      trial.message_faults.push_back(FaultKindId::lose_message);
+    if (is_selected(conditions::duplicates))
+      trial.message_faults.push_back(FaultKindId::duplicate_message);
     if (trial.is_probe || !trial.is_silent) kept.push_back(std::move(trial));
   }
   return kept;

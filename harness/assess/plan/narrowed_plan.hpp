@@ -50,7 +50,8 @@ class NarrowedPlan final : public Plan {
       const std::map<std::string, LockEvidence>& locks) const override {
     return selected(whole_->trials_for_locks(locks));
   }
-  bool has_search_left() const override { return whole_->has_search_left(); }
+  bool has_search_left(bool is_quick) const override { return whole_->has_search_left(is_quick); }
+  SearchNovelty storms() const override { return whole_->storms(); }
   bool is_complete() const override { return whole_->is_complete(); }
   bool has_used(Duration budget) const override { return whole_->has_used(budget); }
   std::vector<Scenario> margin_runs(FaultId fault) const override {

@@ -196,16 +196,20 @@ void learn_lock(const Record& record, Profile& profile) {
   type.lease_is_known |= longest > 0s;
 }
 
+bool is_between_peers(const ObservedConnection& connection) {
+  return connection.origin == ObservedConnection::Origin::application &&
+         connection.client != connection.server &&
+         group_of_node(connection.client) == group_of_node(connection.server);
+}
+
 void learn_servers(const Outcome& outcome, Profile& profile) {
   const NodeNames names = node_names(outcome.scenario);
   const auto add = [](std::vector<std::string>& list, const std::string& node) {
     if (std::ranges::count(list, node) == 0) list.push_back(node);
   };
-  const auto group_of = [](const std::string& node) { return node.substr(0, node.rfind('-')); };
   for (const ObservedConnection& connection : outcome.record.events->connections) {
     if (connection.origin != ObservedConnection::Origin::application) continue;
-    if (connection.client != connection.server &&
-        group_of(connection.client) == group_of(connection.server)) {
+    if (is_between_peers(connection)) {
       add(profile.peers, connection.client);
       add(profile.peers, connection.server);
     }
@@ -323,6 +327,11 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   learn_servers(outcome, profile);
   learn_lock(record, profile);
   return profile;
+}
+
+bool has_peers(const Record& record) {
+  return (record.cluster.uses_datagrams && record.cluster.groups.empty()) ||
+         (record.events && std::ranges::any_of(record.events->connections, is_between_peers));
 }
 
 bool has_pooled_sessions(const EventLog& log) {

@@ -73,6 +73,9 @@ struct Profile {
 /// `type` has what is known before the run.
 Profile profile_of(const Outcome& outcome, LockType type);
 
+/// Whether the clients talk to each other. Each of them may then have a list of the others.
+bool has_peers(const Record& record);
+
 /// Whether a process uses several connections at once, and keeps them for later requests.
 bool has_pooled_sessions(const EventLog& log);
 

@@ -18,6 +18,7 @@
 #include "harness/assess/plan/lease_probe.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
+#include "harness/assess/plan/protocol_trials.hpp"
 #include "harness/assess/plan/rival_loads.hpp"
 #include "harness/assess/plan/role_trials.hpp"
 #include "harness/assess/plan/turns.hpp"
@@ -39,6 +40,9 @@ constexpr std::uint64_t seeds_per_pass = 100;
 /// The guided search has two rounds, each with one run for this many of the plan.
 constexpr std::size_t planned_runs_per_guided_run = 16;
 constexpr int guided_rounds = 2;
+/// One storm finds about a quarter of the mistakes that need one. A quick test has only one round.
+constexpr int rounds_of_storms = 4;
+constexpr std::size_t storms_per_round = 4;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
 
@@ -102,7 +106,7 @@ class ProgramPlan final : public Plan {
   }
 
   std::vector<Trial> next_round() override {
-    if (guided_ && (has_search_left() || is_cluster_)) return guided_round();
+    if (storms_ || (guided_ && (has_search_left(false) || is_cluster_))) return guided_round();
     if (stage_ >= Stage::faults || (stage_ == Stage::observation && !observed_)) {
       const int most_starts = is_cluster_ ? most_starts_of_cluster : has_spun_ ? 2 : 1;
       // A seed without a usable run must not end the runs that the user has asked for.
@@ -137,7 +141,7 @@ class ProgramPlan final : public Plan {
   }
 
   void learn(const Trial&, const Outcome& outcome) override {
-    if (stage_ == Stage::guided) return guided_->learn(outcome);
+    if (stage_ == Stage::guided) return running_->learn(outcome);
     if (stage_ == Stage::lease) return learn_lease(outcome);
     if (stage_ == Stage::faults) return;
     if (stage_ == Stage::rival_loads) return observe_rival_loads(outcome, *observed_, rivals_);
@@ -198,7 +202,10 @@ class ProgramPlan final : public Plan {
   }
 
   bool is_complete() const override { return is_complete_; }
-  bool has_search_left() const override { return guided_rounds_left_ > 0; }
+  bool has_search_left(bool is_quick) const override {
+    return guided_rounds_left_ > 0 || storm_rounds_left_ > (is_quick ? rounds_of_storms - 1 : 0);
+  }
+  SearchNovelty storms() const override { return storms_ ? storms_->novelty() : SearchNovelty(); }
   const Outcome* fault_free_run() const override { return first_observed_.get(); }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
@@ -266,6 +273,7 @@ class ProgramPlan final : public Plan {
     if (runs_deployment(crowded.scenario))
       crowded.scenario.programs.traffic = TrafficPattern::bursts;
     if (!is_given("clients")) crowded.scenario.clients = std::max(crowd, usual.scenario.clients);
+    crowded.added_clients = crowded.scenario.clients - usual.scenario.clients;
     return {usual, crowded};
   }
 
@@ -273,7 +281,7 @@ class ProgramPlan final : public Plan {
   bool adds_clients() {
     const std::int64_t needed = declared_permits(observed_->record) + 2;
     if (is_given("clients") || needed <= std::max<std::int64_t>(options_.base.clients, 2) ||
-        needed > most_clients_of_semaphore)
+        needed > most_clients_of_semaphore || has_peers(observed_->record))
       return false;
     options_.base.clients = needed;
     recurring_.clear();
@@ -302,14 +310,27 @@ class ProgramPlan final : public Plan {
 
   std::vector<Trial> guided_round() {
     stage_ = Stage::guided;
-    if (!has_search_left()) return guided_->next_round();
-    --guided_rounds_left_;
-    std::vector<Trial> round = guided_->next_round(guided_round_size_);
+    if (!has_search_left(false)) {
+      running_ = !storms_ || (guided_ && running_ == storms_.get()) ? guided_.get() : storms_.get();
+      return running_->next_round();
+    }
+    const bool is_storm = guided_rounds_left_ == 0;
+    running_ = is_storm ? storms_.get() : guided_.get();
+    --(is_storm ? storm_rounds_left_ : guided_rounds_left_);
+    std::vector<Trial> round =
+        running_->next_round(is_storm ? storms_per_round : guided_round_size_);
     for (Trial& trial : round) trial.is_optional = true;
     return round;
   }
 
-  void prepare_search(const ClusterTrials& of_cluster, std::size_t planned_runs) {
+  void prepare_search(const ClusterTrials& of_cluster, const ProtocolTrials& of_protocol,
+                      std::size_t planned_runs) {
+    if (of_protocol.has_storms()) {
+      storms_ =
+          std::make_unique<GuidedSearch>(std::make_unique<ProtocolTrials>(of_protocol), *observed_);
+      storm_rounds_left_ = rounds_of_storms;
+      if (of_protocol.lacks_leader()) return;
+    }
     std::unique_ptr<ScheduleSource> source;
     if (!of_cluster.recipes().empty()) {
       source = std::make_unique<ClusterTrials>(of_cluster);
@@ -459,6 +480,8 @@ class ProgramPlan final : public Plan {
     std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     lists.push_back(role_trials());
+    const ProtocolTrials of_protocol(*observed_, profile_, selection_);
+    lists.push_back(of_protocol.of_one_pass());
     std::vector<Trial> trials = other_timings();
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
@@ -474,7 +497,8 @@ class ProgramPlan final : public Plan {
     });
     if (first != trials.end()) first->skipped_attempts = skipped;
     // The guided runs have all loads, so each costs as much as one run of every set.
-    prepare_search(of_cluster, trials.size() / std::max<std::size_t>(rivals_.size(), 1));
+    prepare_search(of_cluster, of_protocol,
+                   trials.size() / std::max<std::size_t>(rivals_.size(), 1));
     planned_ += trials.size() + observations_.size();
     return trials;
   }
@@ -490,6 +514,9 @@ class ProgramPlan final : public Plan {
   std::unique_ptr<GuidedSearch> guided_;
   std::size_t guided_round_size_ = 0;
   int guided_rounds_left_ = 0;
+  std::unique_ptr<GuidedSearch> storms_;
+  int storm_rounds_left_ = 0;
+  GuidedSearch* running_ = nullptr;  // the one of those two that has made the last round
   bool has_decided_on_rivals_ = false;
   bool supplies_rivals_ = false;
   bool lacks_turns_ = false;  // without them

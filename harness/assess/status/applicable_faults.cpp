@@ -53,8 +53,10 @@ TargetParts parts_of_programs(const Scenario& base, const TestEvidence& evidence
 
 TargetParts parts_of(const Scenario& base, const TestEvidence& evidence) {
   const Backend& backend = *find_backend(base.lock);
-  return backend.guests == nullptr ? parts_of_model(base, backend)
-                                   : parts_of_programs(base, evidence);
+  TargetParts parts =
+      backend.guests == nullptr ? parts_of_model(base, backend) : parts_of_programs(base, evidence);
+  parts.has_datagrams = !evidence.messages.empty();
+  return parts;
 }
 
 bool could_apply(FaultId fault, const TargetParts& parts) {

@@ -162,6 +162,7 @@ class Classifier {
 
   /// Whether a lease that the requests do not show can have run out during this fault.
   bool may_have_outlasted_lease(const FaultSpan& fault, const Verdict& violation) const {
+    if (overlaps_within_first_lease(record_, violation, type_)) return false;
     if (record_.cluster.group_of(fault.targets.front()) != nullptr) return true;
     if (delay_of(outcome_, fault) <= type_.tolerated_delay) return false;
     // A failed call holds nobody up, so only time that has visibly passed can have ended a lease.

@@ -25,8 +25,10 @@ constexpr FaultRow program_faults[] = {
     {"partition", conditions::partition, conditions::server_partition},
     {"message-delay", conditions::message_delay.with(Stress::delay),
      conditions::message_delay.with(Stress::delay)},
-    {"duplicate", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
-    {"reorder", conditions::message_delay, conditions::message_delay.with(Stress::delay)},
+    {"reorder", conditions::reordering, conditions::reordering},
+    {"lose-message", conditions::lost_packets, conditions::lost_packets},
+    {"delay-message", conditions::reordering, conditions::reordering},
+    {"duplicate-message", conditions::duplicates, conditions::duplicates},
     {"disk-error", conditions::disk_error.with(Stress::failed_call), conditions::disk_error},
     {"clock-jump", conditions::client_clock.assumed_away(),
      conditions::server_clock.assumed_away()},
@@ -52,8 +54,11 @@ Allowance allowance_of(const Condition& condition, GrantLifetime lifetime) {
 
 Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {
   const Fault& planned = outcome.scenario.faults.at(fault.fault);
-  if (fault.kind == FaultKindId::message_delay || fault.kind == FaultKindId::slow_disk)
+  if (fault.kind == FaultKindId::message_delay || fault.kind == FaultKindId::slow_disk ||
+      fault.kind == FaultKindId::delay_message)
     return Duration(planned.amount);
+  // Its sender may never try again.
+  if (fault.kind == FaultKindId::lose_message) return outcome.record.ended_at - fault.from;
   if (fault.kind == FaultKindId::release_race) return {};  // It only makes the work longer.
   return std::min(planned.lasts, std::min(fault.to, outcome.record.ended_at) - fault.from);
 }

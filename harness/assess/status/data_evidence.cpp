@@ -6,6 +6,7 @@
 #include <map>
 
 #include "checker/usage/unread_event.hpp"
+#include "core/datagram_log.hpp"
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/sqlite_event.hpp"
@@ -105,6 +106,16 @@ std::vector<const Event*> requests_in(const Belief& hold, const Record& record) 
   return requests;
 }
 
+std::map<std::string, MessageFaults> faults_by_kind_of_message(const Record& record) {
+  std::map<std::string, MessageFaults> faults;
+  if (!record.datagrams) return faults;
+  for (const SentDatagram& one : record.datagrams->sent) {
+    if (one.from != one.to)
+      faults[one.kind].add({one.is_lost(), one.transit_of_copy.has_value(), one.is_late});
+  }
+  return faults;
+}
+
 }  // namespace
 
 void TestEvidence::add(const TestEvidence& other) {
@@ -120,16 +131,24 @@ void TestEvidence::add(const TestEvidence& other) {
   has_visible_store |= other.has_visible_store;
   protocols.insert(other.protocols.begin(), other.protocols.end());
   has_linked_servers |= other.has_linked_servers;
+  for (const auto& [kind, faults] : other.messages) messages[kind].add(faults);
+}
+
+void MessageFaults::add(const MessageFaults& other) {
+  was_lost |= other.was_lost;
+  was_duplicated |= other.was_duplicated;
+  was_delayed |= other.was_delayed;
 }
 
 TestEvidence evidence_of(const Record& record) {
-  if (!record.events) return {};
+  if (!record.events) return {.messages = faults_by_kind_of_message(record)};
   const EventLog& log = *record.events;
   const InvariantEvidence checks = all_checks_in(log);
   TestEvidence evidence{.loads = log.loads,
                         .checked_data = checks.objects,
                         .has_changed_checked_data = checks.saw_change,
-                        .has_invariants = !log.invariants.empty()};
+                        .has_invariants = !log.invariants.empty(),
+                        .messages = faults_by_kind_of_message(record)};
   for (std::size_t i = 0; i < log.invariants.size(); ++i) {
     if (log.invariants[i].has_passed)
       evidence.passed_invariants.insert(record.application.invariants.at(i).name);

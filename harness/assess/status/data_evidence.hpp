@@ -1,6 +1,7 @@
 #pragma once
 // What runs of real programs show about their load, their data and its checks.
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -8,6 +9,14 @@
 #include "core/events.hpp"
 
 namespace lockstep::assess {
+
+struct MessageFaults {
+  bool was_lost = false;
+  bool was_duplicated = false;
+  bool was_delayed = false;
+
+  void add(const MessageFaults& other);
+};
 
 /// The preconditions of a whole test. Any of its runs can meet each one.
 struct TestEvidence {
@@ -19,8 +28,9 @@ struct TestEvidence {
   bool has_visible_store = false;
   std::set<std::string> unreadable{};  // noun phrases for the requests whose effect is unknown
   std::string unreadable_lock_command{};
-  std::set<Protocol> protocols{};   // that the programs used
-  bool has_linked_servers = false;  // One server connected to another.
+  std::set<Protocol> protocols{};                   // that the programs used
+  bool has_linked_servers = false;                  // One server connected to another.
+  std::map<std::string, MessageFaults> messages{};  // by the kind of datagram
 
   void add(const TestEvidence& other);
 };

@@ -163,6 +163,8 @@ SeenLocks locks_of_run(const Outcome& outcome, const std::optional<Symptom>& sym
 }
 
 bool is_better_example(const Trial& trial, const Symptom& symptom, const FailedTrial& known) {
+  // A storm takes long to shrink, and any other trial gives a simpler example.
+  if (trial.is_storm() && symptom.kind == known.symptom.kind) return false;
   // Shrinking may leave only the pause of such a run, which would hide the runs that need no pause.
   if (symptom.kind == known.symptom.kind &&
       trial.pauses_holder_for_rival() != known.trial.pauses_holder_for_rival())
@@ -345,7 +347,8 @@ void Findings::blame_needed_faults(const FailedTrial& bug, const Outcome& shrunk
   const bool has_row = std::ranges::any_of(
       failures, [&](const auto& failure) { return failure.second == bug.symptom; });
   if (needs_no_fault && !has_row) blame(conditions::contention);
-  if (!bug.trial.conditions.front().covers(conditions::fault_pairs)) return;
+  if (!bug.trial.conditions.front().covers(conditions::fault_pairs) && !bug.trial.is_storm())
+    return;
   for (const FaultSpan& fault : shrunk.record.faults) blame(condition_of(shrunk, fault, type));
 }
 

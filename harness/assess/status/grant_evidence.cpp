@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "checker/usage/checked_objects.hpp"
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 
 namespace lockstep::assess {
@@ -166,6 +167,21 @@ bool overlaps_within_lease(const Record& record, const Verdict& violation, const
     begin = event.sent;
   }
   return record.beliefs.at(*breach.second).from - begin <= type.tolerated_delay;
+}
+
+bool overlaps_within_first_lease(const Record& record, const Verdict& violation,
+                                 const LockType& type) {
+  const Breach& breach = violation.breach;
+  if (!breach.first || !breach.second || !record.datagrams) return false;
+  const Belief& hold = record.beliefs.at(*breach.first);
+  WorldTime begin = record.datagrams->sent.front().at;
+  for (const Belief& earlier : record.beliefs) {
+    if (earlier.process == hold.process && earlier.to <= hold.from)
+      begin = std::max(begin, earlier.from);
+  }
+  const Duration shortest_lease =
+      type.lease_is_known ? (type.lease - type.lease_error) * 9 / 10 : type.tolerated_delay;
+  return record.beliefs.at(*breach.second).from - begin < shortest_lease;
 }
 
 bool awaits_expiry(const Record& record) {

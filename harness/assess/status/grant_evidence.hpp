@@ -39,6 +39,11 @@ bool waited_out_lease(const Record& record, const Verdict& violation, const Lock
 /// Whether the first of two holders had got its lock too recently for even a hidden lease to end.
 bool overlaps_within_lease(const Record& record, const Verdict& violation, const LockType& type);
 
+/// The same for a protocol of datagrams, whose grants nothing shows. It counts the lease from the
+/// earliest message that can have led to the first hold.
+bool overlaps_within_first_lease(const Record& record, const Verdict& violation,
+                                 const LockType& type);
+
 /// Whether the run ended while a grant was waiting to expire, so that nobody could have the lock.
 bool awaits_expiry(const Record& record);
 

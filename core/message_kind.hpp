@@ -1,0 +1,14 @@
+#pragma once
+// Learns the kind of a message in an unknown protocol from its shape.
+
+#include <string>
+#include <string_view>
+
+namespace lockstep {
+
+/// Returns the message's first words, without numbers and IDs, and without the keys of those.
+/// {"type": "vote", "term": 7} has the kind "type vote". A binary message is named after its first
+/// byte.
+std::string kind_of_message(std::string_view text);
+
+}  // namespace lockstep
