@@ -86,6 +86,8 @@ struct ServiceEvent {
   std::int64_t holder = -1;  // process of that owner; -1: unknown
   std::int64_t by = -1;      // process whose command did it; -1: the server itself
   bool shared = false;       // a reader's: others may read at once
+  /// A quorum's grant or renewal is this much older on the first of its servers.
+  Duration head_start{};
 };
 
 /// A waiter joined or left the queue that a fair service keeps, in the order in which it did.

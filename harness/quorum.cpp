@@ -42,17 +42,22 @@ Quorum::Servers Quorum::bit_of(const std::string& server) {
 }
 
 std::optional<GrantChange> Quorum::count(const std::string& server, const std::string& lock,
-                                         const std::string& owner, GrantChange change) {
+                                         const std::string& owner, GrantChange change,
+                                         WorldTime now) {
   const Servers bit = bit_of(server);
   Grant& grant = grants_.get({lock, owner});
   if (change == GrantChange::renewed) {
     if (!grant.granted) return std::nullopt;
+    if (grant.renewed == 0) grant.first_renewal = now;
+    first_vote_ = grant.first_renewal;
     grant.renewed |= bit;
     if (votes(grant.renewed) < size_) return std::nullopt;
     grant.renewed = 0;
     return GrantChange::renewed;
   }
   if (change == GrantChange::granted) {
+    if (grant.servers == 0) grant.first_grant = now;
+    first_vote_ = grant.first_grant;
     grant.servers |= bit;
   } else {
     grant.servers &= ~bit;

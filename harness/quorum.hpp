@@ -30,7 +30,9 @@ class Quorum {
   /// means for all of them: `granted` when the owner's servers become a quorum, `renewed` when a
   /// quorum of them has renewed since, and what `change` says when they are no quorum any more.
   std::optional<GrantChange> count(const std::string& server, const std::string& lock,
-                                   const std::string& owner, GrantChange change);
+                                   const std::string& owner, GrantChange change, WorldTime now);
+  /// When the first server began or renewed the lease whose change `count` has just returned.
+  WorldTime first_vote() const { return first_vote_; }
   /// The locks and owners whose grants a server keeps.
   std::vector<TextPair> kept_by(const std::string& server);
 
@@ -41,6 +43,8 @@ class Quorum {
     Servers servers = 0;
     Servers renewed = 0;  // of those, since the quorum last renewed
     bool granted = false;
+    WorldTime first_grant{};
+    WorldTime first_renewal{};
   };
   struct Sharing {
     std::string vote;
@@ -52,6 +56,7 @@ class Quorum {
   std::size_t votes(Servers servers) const;
 
   std::size_t size_;
+  WorldTime first_vote_{};
   std::vector<std::string> names_;  // of the servers that have said something
   std::map<std::string, Sharing> sharing_;
   TextPairMap<Grant> grants_;  // by lock and owner

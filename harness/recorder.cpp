@@ -266,7 +266,7 @@ void Recorder::write_key_change(const sim::Node& server, const KeyChange& change
 std::optional<GrantChange> Recorder::count(const std::string& server, const std::string& lock,
                                            const std::string& owner, GrantChange change) {
   if (backend_.quorum == 1) return change;
-  return quorum_.count(server, lock, owner, change);
+  return quorum_.count(server, lock, owner, change, world_.now());
 }
 
 void Recorder::write_grant(const std::string& server, const KeyChange& change, GrantNote&& grant) {
@@ -378,6 +378,8 @@ void Recorder::write_queue_change(const KeyChange& change) {
 }
 
 void Recorder::write_service_event(ServiceEvent&& event) {
+  const bool begins = event.change == GrantChange::granted || event.change == GrantChange::renewed;
+  if (begins && backend_.quorum > 1) event.head_start = event.at - quorum_.first_vote();
   if (event.change != GrantChange::renewed) {
     bool ended = false;  // of several without an owner, one
     std::erase_if(live_, [&](const ServiceEvent& grant) {

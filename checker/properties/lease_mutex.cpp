@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -69,6 +70,7 @@ class Steps {
       if (over) add_expiry(event);
       if (lost && lease_ > Duration::zero()) add_expiry_of_lost(event);
     }
+    if (record_.quorum > 1 && lease_ > Duration::zero()) add_expiries_of_unlogged(of_lock);
   }
 
   const std::vector<Step>& steps() const { return steps_; }
@@ -124,12 +126,28 @@ class Steps {
       if (&event == &lost) break;
       const bool begins =
           event.change == GrantChange::granted || event.change == GrantChange::renewed;
-      if (begins && event.owner == lost.owner && event.lock == lock_) since = event.at;
+      if (begins && event.owner == lost.owner && event.lock == lock_)
+        since = event.at - event.head_start;
     }
+    add_expiry_after(since + lease_, lost.owner);
+  }
+
+  // A server may restart after its vote and before the next server's. The log then has no grant.
+  void add_expiries_of_unlogged(const std::vector<std::size_t>& of_lock) {
+    std::set<std::string_view> logged;
+    for (const ServiceEvent& event : record_.service) logged.insert(event.owner);
+    for (const auto i : of_lock) {
+      const Operation& one = operations_[i];
+      if (one.f() == "acquire" && one.outcome() == OpType::ok && !logged.contains(one.owner()))
+        add_expiry_after(one.invoked->time + lease_, one.owner());
+    }
+  }
+
+  void add_expiry_after(WorldTime earliest, const std::string& owner) {
     const History& history = record_.history;
-    const auto first = std::lower_bound(history.begin(), history.end(), since + lease_,
+    const auto first = std::lower_bound(history.begin(), history.end(), earliest,
                                         [](const Op& op, WorldTime at) { return op.time < at; });
-    put(LeaseMutex::Verb::expire, symbols_.of(lost.owner),
+    put(LeaseMutex::Verb::expire, symbols_.of(owner),
         4 * static_cast<std::uint64_t>(first - history.begin()) + 1, forever, nullptr);
   }
 

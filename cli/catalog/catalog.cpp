@@ -204,8 +204,8 @@ const std::vector<Topic>& all_topics() {
        "change its settings with `--set`.",
        entries_in<all_workloads>},
       {"faults", "fault", "Faults",
-       "Choose faults with `--faults`. Those that follow `contention` work only with `run` and "
-       "`sweep`.",
+       "Choose faults with `--faults`. Those that follow `contention` have no result of their own "
+       "in `lockstep test`.",
        fault_entries},
       {"kinds", "kind", "Kinds in scenario files",
        "A scenario file names a fault by its kind, which is a mechanism for any target. The keys "

@@ -24,6 +24,9 @@
 namespace lockstep {
 namespace {
 
+/// They cost little beside the combinations of two faults.
+constexpr std::uint64_t other_schedules = 3;
+
 bool is_exhaustive_kind(const std::string& name) {
   return std::ranges::any_of(exhaustive_kinds(),
                              [&](const ExhaustKind& kind) { return kind.is_selected_by({name}); });
@@ -81,6 +84,7 @@ Checked<ExhaustOptions> options_of(const ExhaustRequest& request) {
     return wrong_usage(fmt::format("{}: {}", problem.where, problem.what));
   }
   options.faults = request.faults;
+  options.other_schedules = other_schedules;
   options.kinds = request.kinds;
   options.bounds = bounds_of(request.scenario);
   options.properties =
@@ -109,9 +113,11 @@ std::string bound_of(const ExhaustOptions& options) {
                         base.workload, name_of(base.resource), clients,
                         to_text(base.network.latency_min), to_text(base.network.latency_max)));
   text += field("Checked", fmt::format("{}", fmt::join(options.properties, ", ")));
-  text += field("Searched", fmt::format("up to {} in the schedule of seed {} only, injected just "
-                                        "before each event of a node, or into each message:",
-                                        counted(options.faults, "fault"), base.seed));
+  text += field("Searched", fmt::format("up to {} in the schedule of seed {}, and up to one in {} "
+                                        "others, injected just before each event of a node, or "
+                                        "into each message:",
+                                        counted(options.faults, "fault"), base.seed,
+                                        options.other_schedules));
   for (const ExhaustKind& kind : exhaustive_kinds()) {
     if (!kind.is_selected_by(options.kinds)) continue;
     text += fmt::format("  {:<17} {}\n", kind.name, kind.summary);
@@ -233,8 +239,9 @@ std::string exhaust_details(const ExhaustOptions& options, const ExhaustResult& 
                 : fmt::format("{} of {}\n", counted(result.placements[i], "combination"),
                               counted(i, "fault"));
   }
-  return text + fmt::format("{} in {}.{} s\n", counted(result.runs, "run"), wall / 1s,
-                            wall / 100ms % 10);
+  if (result.other_runs > 0) text += counted(result.other_runs, "run") + " in other schedules\n";
+  return text + fmt::format("{} in {}.{} s\n", counted(result.runs + result.other_runs, "run"),
+                            wall / 1s, wall / 100ms % 10);
 }
 
 Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,

@@ -12,6 +12,7 @@
 #include "engine/saved/saved_results.hpp"
 #include "engine/test/acceptance.hpp"
 #include "engine/test/catalog_fixes.hpp"
+#include "engine/test/exhaustive_search.hpp"
 #include "engine/test/investigation.hpp"
 #include "engine/test/race_coverage.hpp"
 #include "engine/test/race_test.hpp"
@@ -55,6 +56,7 @@ class TestRun {
 
   FinishedTest run() {
     assess::Findings findings = search();
+    const Fact exhaustive_bound = exhaust_small_run(findings);
     const TestProgress::Phase phase(progress_, "completing the report");
     SearchEnd end{.estimate = progress_.estimate()};
     std::vector<Finding> all = investigate(findings, end);
@@ -67,6 +69,7 @@ class TestRun {
     const assess::SearchScope scope = scope_of(job_, *plan_, end);
     FinishedTest finished{coverage_report(*plan_, findings, job_, scope)};
     TestReport& report = finished.report;
+    report.facts.push_back(exhaustive_bound);
     for (const std::size_t i : order_of(all, is_cluster()))
       report.findings.push_back(std::move(all[i]));
     name_findings(report.findings);
@@ -123,6 +126,12 @@ class TestRun {
                                   }};
     if (!is_quiet_) options.on_bug = std::bind_front(&TestRun::answer_early, this);
     return assess::search(*plan_, options, pool_);
+  }
+
+  Fact exhaust_small_run(assess::Findings& findings) {
+    if (plan_->type().is_program) return {};
+    const TestProgress::Phase phase(progress_, "searching exhaustively");
+    return search_exhaustively(job_, *plan_, findings, [this] { return should_stop(); });
   }
 
   std::vector<Finding> find_races(TestedRaces& races, const assess::Findings& findings) {

@@ -8,6 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/damage.hpp"
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "harness/draw.hpp"
@@ -46,8 +47,14 @@ std::set<Point> points_of(const Outcome& outcome) {
 /// Makes the faults that can come at a point.
 class Placing {
  public:
-  Placing(const Scenario& scenario, const std::vector<std::string>& kinds)
-      : names_(node_names(scenario)), lease_(cluster_of(scenario).lease), kinds_(kinds) {}
+  Placing(const Outcome& outcome, const std::vector<std::string>& kinds)
+      : names_(node_names(outcome.scenario)),
+        lease_(cluster_of(outcome.scenario).lease),
+        kinds_(kinds) {
+    if (!outcome.record.datagrams) return;
+    for (const SentDatagram& one : outcome.record.datagrams->sent)
+      datagrams_.insert({one.at, one.from, one.to});
+  }
 
   void append(std::vector<Fault>& faults, const Point& point) const {
     if (!point.peer.empty()) return append_message_faults(faults, point);
@@ -91,6 +98,12 @@ class Placing {
       faults.back().detail = "one-way";
       faults.back().amount = by.count();
     };
+    if (datagrams_.contains(point) && wanted("packet-loss"))
+      put(faults, point, "lose-message", Duration(0));
+    if (datagrams_.contains(point) && wanted("duplicate")) {
+      put(faults, point, "duplicate-message", Duration(0));
+      faults.back().amount = Duration(100us).count();
+    }
     const bool is_of_servers = goes(names_.servers, names_.servers);
     const bool is_write =
         goes(names_.clients, names_.resources.empty() ? names_.servers : names_.resources);
@@ -111,13 +124,15 @@ class Placing {
   NodeNames names_;
   Duration lease_;
   const std::vector<std::string>& kinds_;
+  std::set<Point> datagrams_;
 };
 
 /// What takes an event point away comes after what leaves it there, so that each set of faults at
 /// one instant is placed in one order.
 int rank_of(const Fault& fault) {
-  static constexpr std::string_view in_order[] = {"clock-jump", "message-delay", "partition",
-                                                  "crash", "pause"};
+  static constexpr std::string_view in_order[] = {
+      "clock-jump", "duplicate-message", "message-delay", "lose-message", "partition", "crash",
+      "pause"};
   const auto* at = std::find(std::begin(in_order), std::end(in_order), fault.kind);
   return static_cast<int>(at - std::begin(in_order));
 }
@@ -130,6 +145,11 @@ bool placed_before(const Fault& a, const Fault& b) {
 }
 
 using Faults = std::vector<Fault>;
+
+bool must_stop(const ExhaustOptions& options) {
+  return (options.interrupted != nullptr && options.interrupted->load()) ||
+         (options.should_stop && options.should_stop());
+}
 
 /// One level of the search: all placements with one fault more than their parents have.
 class Level {
@@ -186,9 +206,7 @@ class Level {
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
 
-  bool interrupted() const {
-    return options_.interrupted != nullptr && options_.interrupted->load();
-  }
+  bool interrupted() const { return must_stop(options_); }
 
   void work() {
     for (std::size_t i = next_.fetch_add(1); i < jobs_.size(); i = next_.fetch_add(1)) {
@@ -241,6 +259,7 @@ class Level {
       open |= is_inconclusive(*verdict);
       if (verdict->tested) add_once(job.tested, verdict->property);
       if (verdict->status != Status::violated) continue;
+      if (options_.is_failure && !options_.is_failure(outcome)) return false;
       job.violation = scenario;
       job.property = verdict->property;
       return true;
@@ -301,13 +320,15 @@ const std::vector<ExhaustKind>& exhaustive_kinds() {
       {"late-release", "a request for the lock is delayed by 1.5 to 3 leases"},
       {"late-reply", "a server's reply is delayed by 1.5 to 3 leases"},
       {"long-work", "the resource's reply is delayed by 1.5 to 3 leases"},
+      {"packet-loss", "a plugin's datagram is lost"},
+      {"duplicate", "a plugin's datagram arrives twice"},
       {"message-delay", "a message is delayed by up to 1/6 lease", false},
   };
   return all;
 }
 
 std::vector<Fault> next_faults(const Outcome& outcome, const std::vector<std::string>& kinds) {
-  const Placing placing(outcome.scenario, kinds);
+  const Placing placing(outcome, kinds);
   std::vector<Fault> faults;
   for (const Point& point : points_of(outcome)) placing.append(faults, point);
   if (!outcome.scenario.faults.empty()) {
@@ -359,6 +380,9 @@ std::vector<std::string> exhaustive_properties(const Scenario& scenario) {
     case ResourcePolicy::compare_version:
     case ResourcePolicy::same_store: break;
   }
+  const Claims claims = claims_of(*find_backend(scenario.lock), scenario.lock_settings);
+  if (scenario.resource != ResourcePolicy::none && claims.checks_lease && !claims.held_by_session)
+    properties.emplace_back("belief-exclusion");
   return properties;
 }
 
@@ -371,8 +395,22 @@ ExhaustResult exhaust(const ExhaustOptions& options) {
     std::vector<Faults> children;
     placements.put_into(result, children);
     parents = std::move(children);
-    result.interrupted = options.interrupted != nullptr && options.interrupted->load();
-    if (result.violation || result.interrupted) break;
+    result.interrupted = must_stop(options);
+    if (result.violation || result.interrupted) return result;
+  }
+  ExhaustOptions other = options;
+  other.faults = std::min<std::size_t>(options.faults, 1);
+  other.other_schedules = 0;
+  for (std::uint64_t i = 0; i < options.other_schedules && !result.violation; ++i) {
+    ++other.base.seed;
+    ExhaustResult more = exhaust(other);
+    result.other_runs += more.runs;
+    result.undecided += more.undecided;
+    result.interrupted = more.interrupted;
+    if (result.failure.empty()) result.failure = std::move(more.failure);
+    if (result.diverged.empty()) result.diverged = std::move(more.diverged);
+    result.violation = std::move(more.violation);
+    result.property = std::move(more.property);
   }
   return result;
 }

@@ -25,6 +25,11 @@ struct ExhaustOptions {
   /// Called now and then, from one thread at a time: placements done and known so far of those
   /// with `level` faults. All are known once all with one fault fewer are done.
   std::function<void(std::size_t level, std::uint64_t done, std::uint64_t known)> progress{};
+  /// Whether a run that violates one of the properties ends the search. Without it, each does.
+  std::function<bool(const Outcome&)> is_failure{};
+  std::function<bool()> should_stop{};
+  /// Other seeds, which give other latencies. Each gets only the placements of one fault.
+  std::uint64_t other_schedules = 0;
 };
 
 /// A fault that the search can inject.
@@ -40,6 +45,7 @@ const std::vector<ExhaustKind>& exhaustive_kinds();
 struct ExhaustResult {
   std::vector<std::uint64_t> placements;  // with 0, 1, ... faults, that were run
   std::uint64_t runs = 0;
+  std::uint64_t other_runs = 0;  // in the other schedules; `runs` does not count them
   bool interrupted = false;
   std::uint64_t undecided = 0;          // runs that gave up, or left the verdict of a property open
   std::vector<std::string> unjudged{};  // properties without a verdict when nothing strikes
@@ -69,7 +75,7 @@ std::vector<Fault> next_faults(const Outcome& outcome, const std::vector<std::st
 void make_small(Scenario& scenario, const std::vector<std::string>& keep);
 
 /// What must hold whatever strikes, by what the resource checks: beliefs may overlap where it
-/// refuses what is late.
+/// refuses what is late, unless the holders stop by their own clocks.
 std::vector<std::string> exhaustive_properties(const Scenario& scenario);
 
 /// Those, and the properties of the data that a run without faults shows the workload to have.

@@ -8,7 +8,17 @@ namespace {
 
 std::optional<GrantChange> say(Quorum& quorum, int server, GrantChange change,
                                const std::string& owner = "ann") {
-  return quorum.count("redis-" + std::to_string(server), "a", owner, change);
+  return quorum.count("redis-" + std::to_string(server), "a", owner, change, {});
+}
+
+TEST(Quorum, KnowsWhenTheFirstServerBeganTheLease) {
+  Quorum quorum(2);
+  for (const GrantChange change : {GrantChange::granted, GrantChange::renewed}) {
+    const WorldTime first(change == GrantChange::granted ? 1s : 5s);
+    quorum.count("redis-1", "a", "ann", change, first);
+    EXPECT_EQ(quorum.count("redis-2", "a", "ann", change, first + 1s), change);
+    EXPECT_EQ(quorum.first_vote(), first);
+  }
 }
 
 TEST(Quorum, GrantsOnceEnoughServersDo) {

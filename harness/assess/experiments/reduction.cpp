@@ -24,6 +24,7 @@ constexpr std::size_t most_remembered_bytes = std::size_t{16} << 20U;
 
 /// Whether a rival comes along during a fault is partly luck.
 constexpr int tries_alone = 3;
+constexpr std::size_t most_single_removals = 32;
 
 }  // namespace
 
@@ -184,6 +185,8 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
   for (Scenario& one : smaller_by_one(scenario_)) {
     // A run that is too short for its work would also break an invariant once the program is fixed.
     if (symptom_.property == "invariants" && one.faults == scenario_.faults) continue;
+    // Delta debugging has given up on these faults, and each try here would start it again.
+    if (scenario_.faults.size() > most_single_removals && one.faults != scenario_.faults) continue;
     // With a single replica, a fix that only works within one process would pass the saved case.
     // Peers would wait for the missing one.
     const bool keeps_rivals = !type_.is_program || one.clients == scenario_.clients ||

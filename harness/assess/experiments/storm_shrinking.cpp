@@ -5,6 +5,7 @@
 
 #include "core/datagram_log.hpp"
 #include "core/random.hpp"
+#include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -13,7 +14,6 @@ namespace {
 constexpr std::int64_t lengths_per_search = 4;
 constexpr std::int64_t least_seeds = 8;
 constexpr std::int64_t most_seeds = 32;
-constexpr std::size_t most_removals = 200;
 constexpr std::size_t few_faults = 2;
 
 Fault fault_of_message(const SentDatagram& sent, FaultKindId kind, Duration transit) {
@@ -135,6 +135,7 @@ class StormShrinking {
 
   /// Delta debugging. The last faults go first, because the run before them stays the same.
   void drop_faults() {
+    const std::size_t most_removals = needs_plug_in(scenario()) ? 1000 : 200;
     std::size_t tries = 0;
     for (std::size_t size = scenario().faults.size(); size > 0 && tries < most_removals;) {
       bool has_dropped = false;

@@ -272,6 +272,26 @@ TEST(TokenOrder, IsUnknownWithoutTheServicesLogOrTheTokens) {
   EXPECT_FALSE(none.judge("token-order").tested);
 }
 
+Play turns_of_workers(std::uint64_t second, std::uint64_t third) {
+  Play play;
+  play.claims.includes_clients = true;
+  play.believe(1, 10, 20, "b", 5);
+  play.believe(0, 30, 40, "a", second);
+  play.believe(0, 50, 60, "a", third);
+  return play;
+}
+
+TEST(TokenOrder, IsJudgedFromTheTurnsOfWorkersWithoutTheServicesLog) {
+  const Verdict rising = turns_of_workers(6, 7).judge("token-order");
+  EXPECT_EQ(rising.status, Status::holds);
+  EXPECT_TRUE(rising.tested);
+  EXPECT_EQ(turns_of_workers(6, 4).judge("token-order").status, Status::violated);
+}
+
+TEST(TokenOrder, LetsAWorkerLearnOfItsGrantLate) {
+  EXPECT_EQ(turns_of_workers(4, 7).judge("token-order").status, Status::holds);
+}
+
 TEST(TokenOrder, IsNotTestedByASingleToken) {
   Play play;
   play.granted(10, "a", 0);

@@ -61,6 +61,24 @@ TEST(Linearizable, LetsTheLeaseOfALostGrantRunOut) {
   EXPECT_EQ(play.judge("linearizable").status, Status::holds) << "granted at 10, over at 25";
 }
 
+TEST(Linearizable, CountsTheLeaseOfAQuorumFromItsFirstVote) {
+  Play play = second_acquire();
+  play.service(20, GrantChange::forgotten, "a", 0, -1).granted(31, "b", 1);
+  play.lease = 25ms;
+  play.record.service.front().head_start = 8ms;
+  EXPECT_EQ(play.judge("linearizable").status, Status::holds) << "first vote at 2, over at 27";
+}
+
+TEST(Linearizable, LetsALeaseRunOutWhoseVotesNeverCoincided) {
+  Play play = second_acquire();
+  play.record.service.clear();
+  play.granted(31, "b", 1).record.quorum = 2;
+  play.lease = 25ms;
+  EXPECT_EQ(play.judge("linearizable").status, Status::violated);
+  play.lease = 15ms;
+  EXPECT_EQ(play.judge("linearizable").status, Status::holds) << "requested at 10, over at 25";
+}
+
 TEST(Linearizable, TakesAReleaseThatWasToldLostForOneThatMayHaveWorked) {
   Play play = second_acquire();
   play.released(20, "a", 0, 0).granted(31, "b", 1);

@@ -1,0 +1,93 @@
+// The faults of storms, which these tests plan but do not run.
+#include "harness/assess/plan/storm.hpp"
+
+#include <gmock/gmock.h>
+
+#include <set>
+#include <string>
+
+namespace lockstep::assess {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::Not;
+
+constexpr std::uint64_t storms_to_draw = 200;
+
+StormTarget three_acceptors() {
+  return {.clients = {"client-1", "client-2"},
+          .servers = {"acceptor-1", "acceptor-2", "acceptor-3"},
+          .lease = 2s,
+          .has_datagrams = true};
+}
+
+std::vector<Fault> storm_faults(const StormTarget& target, const FaultSelection& selection,
+                                std::uint64_t seed) {
+  const Random random(seed, "storm");
+  Trial trial;
+  Storm(target, selection, random.fork(1)).add_to(trial, 0s, 30 * target.lease, random);
+  return trial.scenario.faults;
+}
+
+std::set<std::set<std::string>> mixtures_of(const StormTarget& target,
+                                            const FaultSelection& selection = {}) {
+  std::set<std::set<std::string>> mixtures;
+  for (std::uint64_t seed = 1; seed <= storms_to_draw; ++seed) {
+    std::set<std::string> kinds;
+    for (const Fault& fault : storm_faults(target, selection, seed)) kinds.insert(fault.kind);
+    mixtures.insert(kinds);
+  }
+  return mixtures;
+}
+
+TEST(Storm, DependsOnlyOnItsSeed) {
+  EXPECT_EQ(storm_faults(three_acceptors(), {}, 1), storm_faults(three_acceptors(), {}, 1));
+  EXPECT_NE(storm_faults(three_acceptors(), {}, 1), storm_faults(three_acceptors(), {}, 2));
+}
+
+TEST(Storm, HasEachHazardInSomeRunsAndLeavesItOutOfOthers) {
+  const auto mixtures = mixtures_of(three_acceptors());
+  for (const char* kind : {"packet-loss", "duplicate", "reorder", "message-delay", "partition",
+                           "pause", "crash", "power-loss"}) {
+    EXPECT_THAT(mixtures, Contains(Contains(kind)));
+    EXPECT_THAT(mixtures, Contains(Not(Contains(kind))));
+  }
+}
+
+TEST(Storm, KeepsTheGuaranteesOfTcp) {
+  StormTarget target = three_acceptors();
+  target.has_datagrams = false;
+  target.has_connections = true;
+  const auto mixtures = mixtures_of(target);
+  EXPECT_THAT(mixtures, Contains(Contains("connection-reset")));
+  EXPECT_THAT(mixtures, Not(Contains(Contains(testing::AnyOf("duplicate", "reorder")))));
+}
+
+TEST(Storm, HasOnlyTheSelectedFaults) {
+  EXPECT_THAT(mixtures_of(three_acceptors(), selection_of("duplicate")),
+              ElementsAre(ElementsAre("duplicate")));
+}
+
+TEST(Storm, ScalesItsOutagesWithTheLease) {
+  StormTarget slow = three_acceptors();
+  slow.lease *= 100;
+  const Fault brief = storm_faults(three_acceptors(), selection_of("pause"), 3).at(0);
+  const Fault lengthy = storm_faults(slow, selection_of("pause"), 3).at(0);
+  EXPECT_LE(brief.lasts, 3s);
+  EXPECT_GE(lengthy.lasts, 6s);
+}
+
+TEST(Blackout, CutsThePowerOfAllNodesOrOfNone) {
+  const StormTarget target = three_acceptors();
+  Trial trial;
+  add_blackout(trial, target, selection_of("server-restart"), target.trigger_at(1s), 1s);
+  EXPECT_TRUE(trial.scenario.faults.empty());
+  add_blackout(trial, target, {}, target.trigger_at(1s), 1s);
+  ASSERT_EQ(trial.scenario.faults.size(), 2U);
+  EXPECT_EQ(trial.scenario.faults[0].targets, target.servers);
+  EXPECT_EQ(trial.scenario.faults[1].targets, target.clients);
+}
+
+}  // namespace
+}  // namespace lockstep::assess
