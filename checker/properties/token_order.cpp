@@ -56,20 +56,31 @@ std::optional<Verdict> repeated_token(const Case& judged) {
   return std::nullopt;
 }
 
+/// Whether `next` was requested after `own`, which is the previous hold of its node. Another thread
+/// or process may have been granted the lock long before it reported its hold.
+bool follows(const Record& record, const Belief& own, const Belief& next) {
+  if (own.to > next.from || own.token == next.token) return false;
+  if (own.process == next.process) return own.holder == next.holder;
+  const std::string& node = record.processes.at(static_cast<std::size_t>(own.process));
+  return std::ranges::any_of(record.nodes, [&](const NodeSpan& span) {
+    return span.node == node && span.from >= own.from && span.from < next.from &&
+           (span.state == "process dead" || span.state == "without power");
+  });
+}
+
 /// Without the service's log, a grant is known to come after every hold that began by the time
-/// of its own process's previous one. Returns nothing if no two holds are ordered in this way.
+/// of its own node's previous one. Returns nothing if no two holds are ordered in this way.
 std::optional<Verdict> order_of_holds(const Case& judged) {
   const std::vector<Belief>& beliefs = judged.record.beliefs;
-  std::map<std::pair<std::string, std::int64_t>, const Belief*> previous;  // by lock and process
+  std::map<std::pair<std::string, std::string>, const Belief*> previous;  // by lock and node
   std::map<std::string, std::vector<const Belief*>> highest;  // by lock: each new record, in order
   bool compared = false;
   for (const Belief& belief : beliefs) {
     if (belief.token == 0 || belief.shared) continue;
     std::vector<const Belief*>& records = highest[belief.lock];
-    const Belief* const own = std::exchange(previous[{belief.lock, belief.process}], &belief);
-    // Another thread may have been granted the lock long before it reported its hold.
-    const bool is_next_turn = own != nullptr && own->holder == belief.holder &&
-                              own->to <= belief.from && own->token != belief.token;
+    const std::string& node = judged.record.processes.at(static_cast<std::size_t>(belief.process));
+    const Belief* const own = std::exchange(previous[{belief.lock, node}], &belief);
+    const bool is_next_turn = own != nullptr && follows(judged.record, *own, belief);
     const auto later =
         is_next_turn ? std::ranges::upper_bound(records, own->from, {}, &Belief::from)
                      : records.begin();

@@ -288,6 +288,15 @@ TEST(TokenOrder, IsJudgedFromTheTurnsOfWorkersWithoutTheServicesLog) {
   EXPECT_EQ(turns_of_workers(6, 4).judge("token-order").status, Status::violated);
 }
 
+TEST(TokenOrder, MustContinueAfterAWorkersRestart) {
+  Play play = turns_of_workers(6, 4);
+  play.record.processes.emplace_back("client-1");
+  play.record.beliefs.back().process = 3;
+  EXPECT_EQ(play.judge("token-order").status, Status::unknown) << "it may be a second process";
+  play.record.nodes.push_back({"client-1", "process dead", tests::at_ms(45)});
+  EXPECT_EQ(play.judge("token-order").status, Status::violated);
+}
+
 TEST(TokenOrder, LetsAWorkerLearnOfItsGrantLate) {
   EXPECT_EQ(turns_of_workers(4, 7).judge("token-order").status, Status::holds);
 }
