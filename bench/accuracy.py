@@ -38,7 +38,9 @@ from accuracy_scores import (
 CORPUS = Path(__file__).resolve().parent.parent / "tests/accuracy"
 PAGE = Path(__file__).with_name("README.md")
 KNOWN, LOCKS, APPLICATIONS = "Known cases", "Generated locks", "Generated applications"
-GENERATED = {"generated": LOCKS, "applications": APPLICATIONS}  # by their directories
+ALGORITHMS = "Generated algorithms"
+# The groups by their directories.
+GENERATED = {"generated": LOCKS, "applications": APPLICATIONS, "algorithms": ALGORITHMS}
 HIDDEN_RACES = "Programs written to get a false PASS"
 
 
@@ -71,15 +73,21 @@ def random_faults_find_it(lockstep: str, case: Json, directory: Path, seconds: f
 
 def arguments_of(case: Json, options: argparse.Namespace) -> list[str]:
     narrowing = case["sample"] if options.sample else []
-    return [*case["arguments"], *narrowing, *shlex.split(options.with_), "--json", "-j1"]
+    usual = "" if group_of(case) == ALGORITHMS and not options.sample else "--quick"
+    further = shlex.split(usual if options.with_ is None else options.with_)
+    return [*case["arguments"], *narrowing, *further, "--json", "-j1"]
+
+
+def prepare(case: Json, directory: Path, lockstep: str) -> None:
+    if "prepare" in case:
+        done = run(["env", f"LOCKSTEP={lockstep}", "sh", "-c", case["prepare"]], case, directory)
+        if done.returncode != 0:
+            raise NoResult(f"`{case['prepare']}` failed: {done.stdout}{done.stderr}")
 
 
 def measure(case: Json, directory: Path, options: argparse.Namespace) -> Json:
     """Returns the test's JSON result, with the measurements as additional fields."""
-    if "prepare" in case:
-        prepared = run(["sh", "-c", case["prepare"]], case, directory)
-        if prepared.returncode != 0:
-            raise NoResult(f"`{case['prepare']}` failed: {prepared.stdout}{prepared.stderr}")
+    prepare(case, directory, options.lockstep)
     before = cpu_seconds_of_children()
     done = run([options.lockstep, "test", *arguments_of(case, options)], case, directory)
     if done.returncode not in (0, 1, 2, 3) or not done.stdout:
@@ -216,7 +224,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--sample", action="store_true", help="run only the sample of ./dev test")
     add("--draw", type=int, metavar="N", help="run only N of the cases, chosen at random")
     add("--seed", type=int, default=1, help="the seed of --draw")
-    add("--with", dest="with_", default="--quick", metavar="OPTIONS", help="as in --with=--quick")
+    add("--with", dest="with_", metavar="OPTIONS", help="replaces --quick, as in --with=--runs=500")
     add("--random", action=argparse.BooleanOptionalAction, help="compare with random faults")
     add("--save", type=Path, metavar="DIR", help="keep the results there, and continue from them")
     add("--restart", action="store_true", help="ignore the saved results")
@@ -235,7 +243,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def report(scores: list[Score], writes_page: bool) -> None:
     counts = {}
-    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS:
+    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS, ALGORITHMS:
         if group := [one for one in scores if group_of(one.case) == title]:
             counts[title] = (application_counts_of if title == APPLICATIONS else counts_of)(group)
             print("", title, *summary_of(group, counts[title]), sep="\n")

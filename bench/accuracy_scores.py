@@ -62,7 +62,12 @@ def bugs_in(result: Json) -> list[Json]:
 
 
 def seconds_to_bug(result: Json) -> float | None:
-    return min((int(bug["found_after_cpu_ms"]) / 1000 for bug in bugs_in(result)), default=None)
+    """A plugin's bug has only a wall-clock time, so it gets that share of the test's CPU time."""
+    bugs = bugs_in(result)
+    if bugs and "found_after_cpu_ms" not in bugs[0]:
+        share = (result["first_bug_ms"] or result["wall_ms"]) / result["wall_ms"]
+        return float(result["cpu_seconds"] * share)
+    return min((int(bug["found_after_cpu_ms"]) / 1000 for bug in bugs), default=None)
 
 
 def mentions(text: str, pattern: str) -> bool:

@@ -160,6 +160,18 @@ class Runs(unittest.TestCase):
 class Corpus(unittest.TestCase):
     cases = read_cases(sorted(CORPUS.glob("*/cases.toml")))
     generated = read_cases([CORPUS / "generated/cases.py"])
+    algorithms = read_cases([CORPUS / "algorithms/cases.py"])
+
+    def test_each_flaw_of_an_algorithm_has_a_case_and_a_witness(self):
+        flaws = set()
+        for case in self.algorithms:
+            source = (case["directory"] / case["files"][0]).read_text()
+            algorithm = case["name"].partition("/")[0]
+            flaws |= {f"{algorithm}/{flaw}" for flaw in re.findall(r'has\("(.*?)"\)', source)}
+        mutants = {case["name"] for case in self.algorithms if case["accepted"] == ["bug"]}
+        witnesses = CORPUS.glob("algorithms/witnesses/*/*.toml")
+        self.assertEqual(flaws, mutants)
+        self.assertEqual({f"{file.parent.name}/{file.stem}" for file in witnesses}, mutants)
 
     def test_the_generated_cases_are_many_and_mostly_cheap(self):
         real = [case for case in self.generated if case["arguments"][-1] in ("postgres", "etcd")]
@@ -180,7 +192,8 @@ class Corpus(unittest.TestCase):
         self.assertEqual({case["directory"] for case in self.cases}, programs)
 
     def test_each_expected_failure_has_a_case(self):
-        names = {case["name"] for case in self.cases + self.generated + Applications.cases}
+        cases = self.cases + self.generated + self.algorithms + Applications.cases
+        names = {case["name"] for case in cases}
         expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
         self.assertEqual(set(expected) - names, set())
         self.assertEqual(set(expected.values()) - set(Grade), set())

@@ -183,8 +183,12 @@ prepare_script() {
 
 do_accuracy() {
   prepare_script accuracy "$@"
-  [[ " $* " =~ \ (-h|--help)\  ]] || need_py_spy
-  exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/quick/lockstep" \
+  if [[ ! " $* " =~ \ (-h|--help)\  ]]; then
+    need_py_spy
+    # The cases that are plugins need the installed headers.
+    cmake --install "$root/build/quick" --prefix "$root/build/installed" >"$root/build/install.log"
+  fi
+  exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/installed/bin/lockstep" \
     --save "$root/build/accuracy" "$@"
 }
 
