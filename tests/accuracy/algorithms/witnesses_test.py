@@ -17,7 +17,7 @@ from accuracy_cases import read_cases  # noqa: E402
 
 
 def replay(lockstep, case, directory):
-    """Returns the run's status, and the guarantees that it violates."""
+    """Returns the guarantees that the run violates, and those that it passes."""
     arguments = case["arguments"]
     plugin = arguments[:2] if arguments[0] == "--plugin" else []
     command = [lockstep, "run", "witness.toml", *plugin, *arguments[-2:], "--json"]
@@ -25,18 +25,20 @@ def replay(lockstep, case, directory):
     result = json.loads(done.stdout)
     if result["status"] == "error":
         sys.exit(f"error: {case['name']}: {result['error']}")
-    violated = [one for one in result["verdicts"] if one["claimed"] and one["status"] == "violated"]
-    return result["status"], [one["property"] for one in violated]
+    claimed = [one for one in result["verdicts"] if one["claimed"]]
+    return [{one["property"] for one in claimed if one["status"] == status}
+            for status in ("violated", "holds")]
 
 
 def is_witnessed(lockstep, mutant, original, directory):
     shutil.copy(HERE / f"witnesses/{mutant['name']}.toml", directory / "witness.toml")
-    _, violated = replay(lockstep, mutant, directory)
-    status, also_violated = replay(lockstep, original, directory)
-    is_right = bool(violated) and status == "pass" and not also_violated
-    print("ok  " if is_right else "FAIL", f"{mutant['name']}:",
-          f"violates {', '.join(violated) or 'nothing'}; the original gets {status.upper()}",
-          *also_violated, flush=True)
+    violated, _ = replay(lockstep, mutant, directory)
+    also_violated, passed = replay(lockstep, original, directory)
+    is_right = bool(violated & passed) and not also_violated
+    remark = f"only the mutant violates {', '.join(sorted(violated & passed))}"
+    if not is_right:
+        remark = f"the mutant violates {sorted(violated)}, the original {sorted(also_violated)}"
+    print("ok  " if is_right else "FAIL", f"{mutant['name']}: {remark}", flush=True)
     return is_right
 
 
