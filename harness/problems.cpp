@@ -312,7 +312,7 @@ std::string harmless_to(const Scenario& scenario, std::string_view fault_kind) {
   if (fault_kind == "redis-error" && (service == "none" || is_real_server(service))) {
     return fmt::format("redis-error needs the simulated Redis, but the service is \"{}\"", service);
   }
-  if (service == "none" && (fault_kind == "connection-reset" || fault_kind == "release-race")) {
+  if (service == "none" && fault_kind == "release-race") {
     return fmt::format("{} needs a lock server, but the service is \"none\"", fault_kind);
   }
   if (fault_kind == "membership" && !service.empty() &&

@@ -24,8 +24,12 @@ class ReplyReset final : public sim::Interceptor {
     const bool is_data = kind == sim::SegmentKind::data;
     const bool is_from_client = &channel.node(side) == &client_;
     if (channel_ == 0) {
-      const bool is_to_server = channel.world().roles().is_server(channel.node(1 - side).id());
-      if (!is_data || !is_from_client || !(is_to_server || takes_any_peer_)) return {};
+      const sim::Node& receiver = channel.node(1 - side);
+      const bool is_to_server = channel.world().roles().is_server(receiver.id());
+      is_to_peer_ = !takes_any_peer_ && !is_to_server && &receiver != &client_ &&
+                    group_of_node(receiver.name()) == group_of_node(client_.name());
+      if (!is_data || !is_from_client || !(is_to_server || is_to_peer_ || takes_any_peer_))
+        return {};
       channel_ = channel.id();
       command_ = frame;
       return {};
@@ -34,7 +38,11 @@ class ReplyReset final : public sim::Interceptor {
     // If the connection is closed before the reply, the fault waits for another command.
     if (!is_data) channel_ = 0;
     // What the server sends before the command arrives is the reply to an earlier one.
-    if (!is_data || is_from_client || channel.is_in_flight(side, command_)) return {};
+    // A peer may never reply on this connection, so there the next message is lost instead.
+    const int receiving_side = is_from_client ? 1 - side : side;
+    if (!is_data || (is_from_client && !is_to_peer_) ||
+        channel.is_in_flight(receiving_side, command_))
+      return {};
     is_done_ = true;
     channel.end_both_sides(last_);
     finish_();
@@ -48,6 +56,7 @@ class ReplyReset final : public sim::Interceptor {
   Finish finish_;
   std::uint64_t channel_ = 0;  // on which the command was sent; 0 until then
   Frame command_;
+  bool is_to_peer_ = false;
   bool is_done_ = false;
 };
 

@@ -253,6 +253,8 @@ lockstep_script_test(Accuracy.TheSampleGetsItsStatus/generated accuracy 600 accu
   $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/generated/cases.py)
 lockstep_script_test(Accuracy.TheSampleGetsItsStatus/applications accuracy 600 accuracy/sample.sh
   $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/applications/cases.py)
+lockstep_script_test(Accuracy.TheSampleGetsItsStatus/algorithms accuracy 600 accuracy/sample.sh
+  $<TARGET_FILE:lockstep> ${PROJECT_SOURCE_DIR}/tests/accuracy/algorithms/cases.py)
 foreach(store redis postgres)
   lockstep_script_test(Accuracy.BruteForceConfirmsTheLabels/${store} accuracy 900
     accuracy/applications/labels_test.py SLOW ${store})

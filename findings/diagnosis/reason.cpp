@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "checker/late_copy.hpp"
+#include "checker/usage/peers.hpp"
 #include "core/fault_kinds.hpp"
 #include "findings/diagnosis/incident_facts.hpp"
 #include "findings/diagnosis/late_release.hpp"
@@ -155,7 +156,9 @@ class Reasoner {
               fmt::format("the service treated {} and {} as the same owner", holder_, other_)};
     }
     // The lock of a user's program may stand on a real server, of which nothing is recorded.
-    if (record_.service.empty() && uses_real_programs(outcome_.scenario)) return unseen();
+    if (record_.service.empty() &&
+        (uses_real_programs(outcome_.scenario) || !record_.claims.service_told))
+      return unseen();
     if (granted_ == nullptr) return not_granted(second_, other_);
     if (own == nullptr) return not_granted(first_, holder_);
     if (record_.quorum <= 1 && own->server != granted_->server) {
@@ -187,7 +190,11 @@ class Reasoner {
 
   Reason unseen() const {
     const FaultSpan* pause = blame_.suspect(facts_.pause_between(first_.from, second_.from));
-    if (pause != nullptr) return asleep(*pause);
+    // Peers may have no lease that a pause could end.
+    const bool may_have_expired =
+        !has_peers(record_) || first_.has_deadline ||
+        (lease_ > Duration::zero() && second_.from - first_.from >= lease_);
+    if (pause != nullptr && may_have_expired) return asleep(*pause);
     // Renewals are not visible either, so a long hold is no reason if a clock may have ended it.
     const FaultSpan* jump = blame_.suspect_between(first_.from, second_.from, "clock-jump");
     if (jump == nullptr && lease_ > Duration::zero() && second_.from - first_.from >= lease_) {

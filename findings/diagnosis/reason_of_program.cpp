@@ -5,6 +5,7 @@
 #include <map>
 #include <ranges>
 
+#include "checker/usage/peers.hpp"
 #include "core/experiment.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
 #include "findings/diagnosis/property_words.hpp"
@@ -171,7 +172,7 @@ void state_observation(const LockHistory& history, const Record& record, Reason&
               .title = "Lock's data changed while it was in use",
               .fix_kind = FixKind::none};
   } else if (silent != history.holds.end() && !std::ranges::all_of(history.holds, is_silent) &&
-             record.cluster.groups.empty()) {
+             record.cluster.groups.empty() && !has_peers(record)) {
     reason = {.assumption = Assumption::granted_first,
               .clause = lane_of_hold(history, **silent, record) +
                         " acted as the holder, although it had sent no request for the lock",

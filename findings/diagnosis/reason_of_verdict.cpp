@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checker/usage/peers.hpp"
 #include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/reason.hpp"
 #include "findings/diagnosis/reason_of_cluster.hpp"
@@ -193,7 +194,10 @@ std::optional<Reason> restarted_counter(const Record& record, const Verdict& ver
              return std::ranges::count(record.processes, node) == 0;
            });
   };
-  if (record.beliefs.empty() || std::ranges::any_of(record.faults, hit_server)) return std::nullopt;
+  // Neither a quorum nor peers have one counter.
+  if (record.beliefs.empty() || record.quorum > 1 || has_peers(record) ||
+      std::ranges::any_of(record.faults, hit_server))
+    return std::nullopt;
   const auto again =
       std::ranges::lower_bound(record.beliefs, verdict.at.value_or(never), {}, &Belief::from);
   if (again == record.beliefs.end() || again == record.beliefs.begin()) return std::nullopt;

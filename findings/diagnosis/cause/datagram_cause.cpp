@@ -68,7 +68,8 @@ class DatagramCauses {
 
   Found miscounted_replies(const Acquisition& made) const {
     const std::size_t voters = made.voters().size();
-    if (voters >= made.asked.size()) return std::nullopt;
+    // A client that waits for a single message, such as a token, counts nothing.
+    if (voters >= made.asked.size() || made.consents.size() < 2) return std::nullopt;
     for (const Arrival& consent : std::views::reverse(made.consents)) {
       const SentDatagram& reply = *consent.datagram;
       const bool is_old = reply.at < made.request->at;

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "backends/backend.hpp"
+#include "checker/usage/peers.hpp"
 #include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/point.hpp"

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checker/check_result.hpp"
+#include "checker/usage/peers.hpp"
 #include "checker/violation.hpp"
 #include "core/cancellation.hpp"
 #include "core/fault_kinds.hpp"

@@ -2,9 +2,22 @@
 
 #include <algorithm>
 
+#include "checker/usage/peers.hpp"
 #include "harness/injection/aim.hpp"
 
 namespace lockstep::assess {
+namespace {
+
+constexpr Duration time_to_restart = 2s;
+
+/// In a protocol of its own, a restarted node may free the lock with any of its messages.
+bool follows_restart(const Record& record) {
+  if (record.beliefs.size() < 2 || !(has_peers(record) || record.datagrams)) return false;
+  const WorldTime next = record.beliefs[1].from;
+  return next >= record.healed_at && next <= record.healed_at + time_to_restart;
+}
+
+}  // namespace
 
 Trial crash_of_first_holder(const Outcome& observed) {
   Trial probe{
@@ -27,8 +40,8 @@ Trial crash_of_first_holder(const Outcome& observed) {
 }
 
 bool returned_to_crashed_holder(const Outcome& probe) {
-  constexpr Duration time_to_restart = 2s;
   const Record& record = probe.record;
+  if (follows_restart(record)) return true;
   if (record.beliefs.size() < 2 || probe.scenario.clients == 1) return false;
   const auto node_of = [&](const Belief& hold) {
     return record.processes.at(static_cast<std::size_t>(hold.process));
@@ -52,6 +65,7 @@ bool add_measured_lease(const Outcome& probe, Profile& profile) {
   const std::optional<Duration> lease = measured_lease(probe, profile.retry_interval);
   if (!lease) return false;
   type.lease = *lease;
+  profile.awaits_restart = follows_restart(probe.record);
   type.lease_error = error_of_measured_lease(probe.record, *lease);
   // Rivals with a schedule come long after the lease. Its error stays, as the key may be another.
   const Duration requested =

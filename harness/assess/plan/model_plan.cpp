@@ -12,6 +12,7 @@
 #include "harness/catalog/defects.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 
@@ -82,6 +83,15 @@ const Condition* other_fault_in(const Trial& trial) {
   return other == trial.fault_conditions.end() ? nullptr : &*other;
 }
 
+/// Whether a plugin's lock uses none of the built-in servers.
+bool has_own_servers(const Backend& lock) {
+  return std::ranges::none_of(all_backends(), [&](const Backend& other) {
+    Scenario of_other;
+    of_other.lock = other.name;
+    return other.product == lock.product && !needs_plug_in(of_other);
+  });
+}
+
 class ModelPlan final : public Plan {
  public:
   ModelPlan(const DrawOptions& options, const FaultSelection& selection)
@@ -123,7 +133,7 @@ class ModelPlan final : public Plan {
       for (const Injection& injection : injections_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
-      if (has_datagrams_) add_storms(trials);
+      if (has_datagrams_ || has_own_servers(backend_)) add_storms(trials);
       if (round_ == 1) {
         const std::vector<Trial> alone = trials_without_other_faults(trials);
         add_matrix_runs(trials);
@@ -201,19 +211,7 @@ class ModelPlan final : public Plan {
   }
 
   std::vector<Condition> conditions_of(const Outcome& run) const override {
-    std::vector<Condition> all = conditions_in(run, type_);
-    for (Condition& condition : all) {
-      // A partition between the servers of this lock may be one that makes it fail over.
-      const bool may_fail_over =
-          condition.id == FaultId::server_partition || condition.id == FaultId::partition;
-      for (const Injection& injection : injections_) {
-        const Condition& planned = injection.condition;
-        const bool is_alike =
-            planned.id == condition.id || (may_fail_over && planned.id == FaultId::failover);
-        condition.breaks_assumption |= is_alike && planned.breaks_assumption;
-      }
-    }
-    return all;
+    return with_assumptions(conditions_in(run, type_));
   }
 
   LockType type() const override { return type_; }
@@ -254,6 +252,22 @@ class ModelPlan final : public Plan {
     }
   }
 
+  /// Marks the conditions that this lock is not meant to tolerate.
+  std::vector<Condition> with_assumptions(std::vector<Condition> all) const {
+    for (Condition& condition : all) {
+      // A partition between the servers of this lock may be one that makes it fail over.
+      const bool may_fail_over =
+          condition.id == FaultId::server_partition || condition.id == FaultId::partition;
+      for (const Injection& injection : injections_) {
+        const Condition& planned = injection.condition;
+        const bool is_alike =
+            planned.id == condition.id || (may_fail_over && planned.id == FaultId::failover);
+        condition.breaks_assumption |= is_alike && planned.breaks_assumption;
+      }
+    }
+    return all;
+  }
+
   /// Each round also has the faults of datagrams alone, so that each counts as tested.
   void add_storms(std::vector<Trial>& trials) {
     constexpr std::int64_t leases_per_storm = 24;
@@ -261,7 +275,8 @@ class ModelPlan final : public Plan {
     const StormTarget target{.clients = names.clients,
                              .servers = names.servers,
                              .lease = type_.lease,
-                             .has_datagrams = true};
+                             .has_datagrams = has_datagrams_,
+                             .has_connections = !has_datagrams_};
     const auto add = [&](const auto& add_faults) {
       RunShape shape = usual_;
       shape.lease = type_.lease;
@@ -274,6 +289,7 @@ class ModelPlan final : public Plan {
       trial.conditions.clear();
       add_faults(trial, Random(scenario.seed, "storm"));
       if (trial.conditions.empty()) return;
+      trial.conditions = with_assumptions(std::move(trial.conditions));
       trial.conditions.push_back(conditions::storm);
       trials.push_back(with_implied_conditions(std::move(trial)));
     };

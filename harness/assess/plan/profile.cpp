@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checker/usage/holders.hpp"
+#include "checker/usage/peers.hpp"
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/shared_disk.hpp"
@@ -196,12 +197,6 @@ void learn_lock(const Record& record, Profile& profile) {
   type.lease_is_known |= longest > 0s;
 }
 
-bool is_between_peers(const ObservedConnection& connection) {
-  return connection.origin == ObservedConnection::Origin::application &&
-         connection.client != connection.server &&
-         group_of_node(connection.client) == group_of_node(connection.server);
-}
-
 void learn_servers(const Outcome& outcome, Profile& profile) {
   const NodeNames names = node_names(outcome.scenario);
   const auto add = [](std::vector<std::string>& list, const std::string& node) {
@@ -327,11 +322,6 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   learn_servers(outcome, profile);
   learn_lock(record, profile);
   return profile;
-}
-
-bool has_peers(const Record& record) {
-  return (record.cluster.uses_datagrams && record.cluster.groups.empty()) ||
-         (record.events && std::ranges::any_of(record.events->connections, is_between_peers));
 }
 
 bool has_pooled_sessions(const EventLog& log) {

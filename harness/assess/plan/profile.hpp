@@ -63,6 +63,8 @@ struct Profile {
   bool has_invariants = false;
   bool uses_resource = false;
   bool has_unreadable_protocol = false;
+  /// Only a crashed holder's restart freed the lock, so `type.lease` is the time that it was down.
+  bool awaits_restart = false;
   std::vector<std::string> servers{};   // that the programs talk to
   std::vector<std::string> stores{};    // those of them that may keep locks or data
   std::vector<std::string> peers{};     // replicas that talk to each other
@@ -72,9 +74,6 @@ struct Profile {
 
 /// `type` has what is known before the run.
 Profile profile_of(const Outcome& outcome, LockType type);
-
-/// Whether the clients talk to each other. Each of them may then have a list of the others.
-bool has_peers(const Record& record);
 
 /// Whether a process uses several connections at once, and keeps them for later requests.
 bool has_pooled_sessions(const EventLog& log);

@@ -9,6 +9,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/usage/holders.hpp"
+#include "checker/usage/peers.hpp"
 #include "core/cut.hpp"
 #include "core/scenario.hpp"
 #include "core/without_ids.hpp"
@@ -40,8 +41,7 @@ constexpr std::uint64_t seeds_per_pass = 100;
 /// The guided search has two rounds, each with one run for this many of the plan.
 constexpr std::size_t planned_runs_per_guided_run = 16;
 constexpr int guided_rounds = 2;
-/// One storm finds about a quarter of the mistakes that need one. A quick test has only one round.
-constexpr int rounds_of_storms = 4;
+/// A quick test has only one round.
 constexpr std::size_t storms_per_round = 4;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
@@ -203,7 +203,7 @@ class ProgramPlan final : public Plan {
 
   bool is_complete() const override { return is_complete_; }
   bool has_search_left(bool is_quick) const override {
-    return guided_rounds_left_ > 0 || storm_rounds_left_ > (is_quick ? rounds_of_storms - 1 : 0);
+    return guided_rounds_left_ > 0 || storm_rounds_left_ > (is_quick ? storm_rounds_ - 1 : 0);
   }
   SearchNovelty storms() const override { return storms_ ? storms_->novelty() : SearchNovelty(); }
   const Outcome* fault_free_run() const override { return first_observed_.get(); }
@@ -328,7 +328,8 @@ class ProgramPlan final : public Plan {
     if (of_protocol.has_storms()) {
       storms_ =
           std::make_unique<GuidedSearch>(std::make_unique<ProtocolTrials>(of_protocol), *observed_);
-      storm_rounds_left_ = rounds_of_storms;
+      storm_rounds_ = static_cast<int>(of_protocol.storms_per_test() / storms_per_round);
+      storm_rounds_left_ = storm_rounds_;
       if (of_protocol.lacks_leader()) return;
     }
     std::unique_ptr<ScheduleSource> source;
@@ -515,6 +516,7 @@ class ProgramPlan final : public Plan {
   std::size_t guided_round_size_ = 0;
   int guided_rounds_left_ = 0;
   std::unique_ptr<GuidedSearch> storms_;
+  int storm_rounds_ = 1;
   int storm_rounds_left_ = 0;
   GuidedSearch* running_ = nullptr;  // the one of those two that has made the last round
   bool has_decided_on_rivals_ = false;

@@ -62,8 +62,9 @@ ProtocolTrials::ProtocolTrials(const Outcome& observed, const Profile& profile,
   first_hold_ = std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at, 0s);
   observed_length_ = std::max<Duration>(record.ended_at - record.cluster.ready_at, 1s);
   const Duration turn = (observed_length_ - first_hold_) / std::ssize(record.beliefs);
-  target_.lease = profile.type.lease_is_known ? std::min<Duration>(profile.type.lease, 1min)
-                                              : std::clamp<Duration>(2 * turn, 1s, 10s);
+  target_.lease = profile.type.lease_is_known && !profile.awaits_restart
+                      ? std::min<Duration>(profile.type.lease, 1min)
+                      : std::clamp<Duration>(2 * turn, 1s, 10s);
   // One holder may keep the lock for a whole run.
   episode_ = whole_seconds(std::clamp(12 * turn, 4 * target_.lease, 10 * target_.lease));
   events_per_storm_ = observed.stats.events * episodes_per_storm *
@@ -75,6 +76,14 @@ bool ProtocolTrials::has_storms() const {
   return (lacks_leader_ || events_per_storm_ <= most_events_per_storm) &&
          target_.nodes().size() <= most_nodes_of_fault &&
          !Storm(target_, selection_, {}).is_empty();
+}
+
+std::size_t ProtocolTrials::storms_per_test() const {
+  constexpr std::uint64_t fewest = 16;
+  constexpr std::uint64_t most = 96;
+  const std::uint64_t affordable =
+      fewest * most_events_per_storm / std::max<std::uint64_t>(events_per_storm_, 1);
+  return std::clamp(affordable, fewest, most);
 }
 
 std::vector<Trial> ProtocolTrials::of_one_pass() const {

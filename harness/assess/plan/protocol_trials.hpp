@@ -19,6 +19,8 @@ class ProtocolTrials final : public ScheduleSource {
   bool lacks_leader() const { return lacks_leader_; }
   /// False if no fault of a storm is selected, or if a cluster with a leader is too slow for them.
   bool has_storms() const;
+  /// Cheap programs get more. It depends on no clock, so every machine makes the same runs.
+  std::size_t storms_per_test() const;
   /// The trials that a pass needs.
   std::vector<Trial> of_one_pass() const;
 

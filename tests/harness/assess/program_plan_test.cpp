@@ -76,7 +76,7 @@ std::set<std::string> statements_hit(const std::vector<Trial>& trials, const Con
 TEST(ProgramPlan, SearchesWithPairsOfToleratedFaultsBehindAWholePlan) {
   const auto plan = plan_for_fake();
   trials_for(*plan, counts_under_lock);
-  ASSERT_TRUE(plan->has_search_left());
+  ASSERT_TRUE(plan->has_search_left(false));
   const std::vector<Trial> round = plan->next_round();
   ASSERT_FALSE(round.empty());
   for (const Trial& trial : round) {
@@ -89,7 +89,7 @@ TEST(ProgramPlan, SearchesWithPairsOfToleratedFaultsBehindAWholePlan) {
   }
   const auto narrow = plan_for_fake({.is_all = false, .risks = {FaultId::pause}});
   trials_for(*narrow, counts_under_lock);
-  EXPECT_FALSE(narrow->has_search_left());
+  EXPECT_FALSE(narrow->has_search_left(false));
 }
 
 TEST(ProgramPlan, LearnsTheLeaseFromTheRequests) {

@@ -181,12 +181,12 @@ log("release")
 }
 
 TEST_F(ProgramUnderFault, FaultsOfALockServerAreRejectedWithoutOne) {
-  for (const char* kind : {"connection-reset", "redis-error", "release-race"}) {
+  for (const char* kind : {"redis-error", "release-race"}) {
     EXPECT_NE(harmless_to(scenario, kind), "") << kind;
   }
   scenario.programs.services = {"redis-server --port 6379"};
   EXPECT_NE(harmless_to(scenario, "redis-error"), "");
-  EXPECT_EQ(harmless_to(scenario, "connection-reset"), "");
+  EXPECT_EQ(harmless_to(scenario, "release-race"), "");
 }
 
 }  // namespace
