@@ -99,11 +99,10 @@ class Node:
         self.send(link, "hello", self.clock.tick(), ME, request)
 
     def drop(self, link):
-        name = self.names.pop(link, None)
+        # The peer's request stays in the queue, because the peer may still hold the lock.
+        self.names.pop(link, None)
         self.buffers.pop(link, None)
         link.close()
-        if VARIANT == "close-releases":
-            self.queue.pop(name, None)
 
     def dial(self):
         for peer in PEERS:
@@ -147,8 +146,11 @@ class Node:
                 self.handle(link, line.decode().split())
 
     def is_first(self):
-        return (all(stamp > self.request for stamp in self.seen.values())
-                and all((self.request, ME) < (stamp, peer) for peer, stamp in self.queue.items()))
+        if any(stamp <= self.request for stamp in self.seen.values()):
+            return False
+        if VARIANT == "no-tie-break":
+            return all(self.request <= stamp for stamp in self.queue.values())
+        return all((self.request, ME) < (stamp, peer) for peer, stamp in self.queue.items())
 
     def advance(self):
         now = time.monotonic()

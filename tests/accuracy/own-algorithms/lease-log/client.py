@@ -6,7 +6,7 @@ import socket
 import time
 
 ME = os.environ["LOCKSTEP_NODE"]
-SERVER = (socket.gethostbyname("server-1"), 7000)
+SERVER = (socket.gethostbyname(os.environ["LOCKSTEP_SERVERS"]), 7000)
 TIMEOUT = 0.5
 RETRY = 0.25
 RENEW = 0.5
