@@ -49,8 +49,6 @@ class Leases:
                 try:
                     self.state = json.loads(line)
                 except ValueError:
-                    if VARIANT == "rejects-torn-record":
-                        raise
                     break
 
     def compact(self, snapshot):
@@ -74,7 +72,8 @@ class Leases:
             write_record(PATH, "a", self.state, sync=VARIANT != "no-fsync")
             self.records += 1
         except OSError:
-            self.compact(self.state)
+            if VARIANT != "ignores-sync-error":
+                self.compact(self.state)
         if self.records >= MAX_RECORDS:
             if VARIANT == "snapshot-omits-owner":
                 self.compact({**self.state, "owner": None})
