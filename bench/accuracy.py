@@ -42,6 +42,12 @@ ALGORITHMS = "Generated algorithms"
 # The groups by their directories.
 GENERATED = {"generated": LOCKS, "applications": APPLICATIONS, "algorithms": ALGORITHMS}
 HIDDEN_RACES = "Programs written to get a false PASS"
+OWN_ALGORITHMS = "Algorithms of the rounds at first sight"
+WRITTEN = {
+    "hidden-races": HIDDEN_RACES,
+    "own-algorithms": OWN_ALGORITHMS,
+    "more-algorithms": OWN_ALGORITHMS,
+}
 
 
 class NoResult(Exception):
@@ -73,7 +79,8 @@ def random_faults_find_it(lockstep: str, case: Json, directory: Path, seconds: f
 
 def arguments_of(case: Json, options: argparse.Namespace) -> list[str]:
     narrowing = case["sample"] if options.sample else []
-    usual = "" if group_of(case) == ALGORITHMS and not options.sample else "--quick"
+    is_whole = group_of(case) in (ALGORITHMS, OWN_ALGORITHMS) and not options.sample
+    usual = "" if is_whole else "--quick"
     further = shlex.split(usual if options.with_ is None else options.with_)
     return [*case["arguments"], *narrowing, *further, "--json", "-j1"]
 
@@ -174,7 +181,7 @@ def all_files() -> list[Path]:
 
 
 def group_of(case: Json) -> str:
-    return {**GENERATED, "hidden-races": HIDDEN_RACES}.get(case["kind"], KNOWN)
+    return (GENERATED | WRITTEN).get(case["kind"], KNOWN)
 
 
 def selected_cases(options: argparse.Namespace) -> list[Json]:
@@ -243,7 +250,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def report(scores: list[Score], writes_page: bool) -> None:
     counts = {}
-    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS, ALGORITHMS:
+    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS, ALGORITHMS, OWN_ALGORITHMS:
         if group := [one for one in scores if group_of(one.case) == title]:
             counts[title] = (application_counts_of if title == APPLICATIONS else counts_of)(group)
             print("", title, *summary_of(group, counts[title]), sep="\n")

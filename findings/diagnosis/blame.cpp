@@ -210,7 +210,8 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
 std::string Blame::cause(const Reason& reason) const {
   const std::vector<const FaultSpan*> named = faults_to_name(reason.decisive);
   const std::string alone = sentence_case(reason.clause) + ".";
-  const std::string noise = needs_no_fault() ? "" : describe_noise(outcome_.scenario.network);
+  const bool is_explained = needs_no_fault() || reason.decisive.of == Source::Of::fault;
+  const std::string noise = is_explained ? "" : describe_noise(outcome_.scenario.network);
   if (named.empty() && !noise.empty()) return noise + alone;
   if (named.empty()) {
     const bool says_so = alone.find("without any fault") != std::string::npos;

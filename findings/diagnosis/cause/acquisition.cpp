@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "findings/diagnosis/story.hpp"
 
@@ -46,6 +47,28 @@ const SentDatagram* last_request(const DatagramLog& log, const std::string& clie
   return request;
 }
 
+std::optional<Acquisition> round_until(WorldTime end, const Record& record,
+                                       const std::vector<Arrival>& arrivals, const Belief& hold,
+                                       const std::string& consent) {
+  const DatagramLog& log = *record.datagrams;
+  Acquisition made{&hold, client_name(record, hold.process)};
+  made.request = last_request(log, made.client, consent, end - 1ns);
+  if (made.request == nullptr) return std::nullopt;
+  for (const Arrival& one : arrivals) {
+    if (one.datagram->to == made.client && one.datagram->kind == consent &&
+        one.at >= made.request->at && one.at <= end)
+      made.consents.push_back(one);
+  }
+  for (const SentDatagram& one : log.sent) {
+    if (one.from == made.client && one.kind == made.request->kind && one.at >= made.request->at &&
+        one.at <= end)
+      made.asked.insert(one.to);
+  }
+  if (made.consents.empty() || end - made.consents.back().at > time_to_notice_reply)
+    return std::nullopt;
+  return made;
+}
+
 }  // namespace
 
 std::set<std::string> Acquisition::voters() const {
@@ -64,25 +87,21 @@ const Arrival* Acquisition::consent_of(const std::string& node) const {
 }
 
 std::optional<Acquisition> acquisition_of(const Record& record, const Belief& hold) {
-  const DatagramLog& log = *record.datagrams;
-  const std::vector<Arrival> arrivals = arrivals_in(log);
-  const std::string consent = kind_of_consent(record, arrivals);
-  Acquisition made{&hold, client_name(record, hold.process)};
-  made.request = last_request(log, made.client, consent, hold.from);
-  if (made.request == nullptr) return std::nullopt;
-  for (const Arrival& one : arrivals) {
-    if (one.datagram->to == made.client && one.datagram->kind == consent &&
-        one.at >= made.request->at && one.at <= hold.from)
-      made.consents.push_back(one);
-  }
-  for (const SentDatagram& one : log.sent) {
-    if (one.from == made.client && one.kind == made.request->kind && one.at >= made.request->at &&
-        one.at <= hold.from)
-      made.asked.insert(one.to);
-  }
-  if (made.consents.empty() || hold.from - made.consents.back().at > time_to_notice_reply)
-    return std::nullopt;
-  return made;
+  const std::vector<Arrival> arrivals = arrivals_in(*record.datagrams);
+  return round_until(hold.from, record, arrivals, hold, kind_of_consent(record, arrivals));
+}
+
+std::optional<Acquisition> phase_before(const Record& record, const Acquisition& last) {
+  const std::vector<Arrival> arrivals = arrivals_in(*record.datagrams);
+  const WorldTime end = last.request->at;
+  const auto reply = std::ranges::find_if(std::views::reverse(arrivals), [&](const Arrival& one) {
+    return one.at <= end && one.datagram->to == last.client;
+  });
+  if (reply == arrivals.rend()) return std::nullopt;
+  auto phase = round_until(reply->at, record, arrivals, *last.hold, reply->datagram->kind);
+  const bool leads_to_it = phase && end - reply->at <= time_to_notice_reply &&
+                           phase->request->kind != last.request->kind;
+  return leads_to_it ? phase : std::nullopt;
 }
 
 }  // namespace lockstep

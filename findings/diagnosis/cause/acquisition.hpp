@@ -28,4 +28,7 @@ struct Acquisition {
 /// Returns nothing unless the hold began right after a datagram had arrived.
 std::optional<Acquisition> acquisition_of(const Record& record, const Belief& hold);
 
+/// The round whose replies made the client send its last request, if the protocol has two phases.
+std::optional<Acquisition> phase_before(const Record& record, const Acquisition& last);
+
 }  // namespace lockstep

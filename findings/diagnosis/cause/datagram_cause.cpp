@@ -34,7 +34,12 @@ class DatagramCauses {
   /// A mistake of a holder explains more than what its servers have recorded.
   Found mistake_of_holder() const {
     for (const std::optional<Acquisition>& one : {second_, first_}) {
-      if (Found miscount = one ? miscounted_replies(*one) : std::nullopt) return miscount;
+      if (!one) continue;
+      if (Found miscount = miscounted_replies(*one, "acquired the lock")) return miscount;
+      const std::optional<Acquisition> phase = phase_before(record_, *one);
+      const auto is_majority = [&](std::size_t count) { return count * 2 > phase->asked.size(); };
+      if (phase && is_majority(phase->consents.size()) && !is_majority(phase->voters().size()))
+        return miscounted_replies(*phase, fmt::format("went on to \"{}\"", one->request->kind));
     }
     return first_ ? late_timer(*first_) : std::nullopt;
   }
@@ -66,7 +71,7 @@ class DatagramCauses {
     });
   }
 
-  Found miscounted_replies(const Acquisition& made) const {
+  Found miscounted_replies(const Acquisition& made, std::string_view next_step) const {
     const std::size_t voters = made.voters().size();
     // A client that waits for a single message, such as a token, counts nothing.
     if (voters >= made.asked.size() || made.consents.size() < 2) return std::nullopt;
@@ -81,7 +86,7 @@ class DatagramCauses {
           !needed_fault_of(reply, FaultKindId::delay_message))
         continue;
       const std::string count =
-          fmt::format("it acquired the lock with \"{}\" from only {} of the {} that it had asked",
+          fmt::format("it {} with \"{}\" from only {} of the {} that it had asked", next_step,
                       reply.kind, voters, counted(made.asked.size(), "node"));
       if (is_old) {
         return Reason{.clause = fmt::format("{} counted {}'s reply to an earlier request: {}",

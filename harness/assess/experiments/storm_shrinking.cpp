@@ -81,6 +81,9 @@ class StormShrinking {
  private:
   const Scenario& scenario() const { return run_.outcome().scenario; }
 
+  /// A plugin's runs cost much less than those of real programs.
+  std::int64_t effort() const { return needs_plug_in(scenario()) ? 6 : 1; }
+
   WorldTime end_of_failure() const {
     const std::optional<Duration> time = run_.time_of_failure();
     return time ? run_.outcome().record.cluster.ready_at + *time : never;
@@ -107,7 +110,8 @@ class StormShrinking {
   }
 
   std::int64_t seeds_for(Duration length) const {
-    return std::clamp(lengths_per_search * first_length_ / length, least_seeds, most_seeds);
+    return effort() *
+           std::clamp(lengths_per_search * first_length_ / length, least_seeds, most_seeds);
   }
 
   void move_failure_to_start() {
@@ -135,7 +139,7 @@ class StormShrinking {
 
   /// Delta debugging. The last faults go first, because the run before them stays the same.
   void drop_faults() {
-    const std::size_t most_removals = needs_plug_in(scenario()) ? 1000 : 200;
+    const std::size_t most_removals = 200 * static_cast<std::size_t>(effort());
     std::size_t tries = 0;
     for (std::size_t size = scenario().faults.size(); size > 0 && tries < most_removals;) {
       bool has_dropped = false;
@@ -174,11 +178,11 @@ class StormShrinking {
     if (kinds.empty() || !std::ranges::all_of(scenario().faults, hits_message)) return;
     Random random(scenario().seed, "first messages");
     Scenario smallest = scenario();
-    for (std::int64_t tries = 0; tries < most_seeds && smallest.faults.size() > few_faults;
-         ++tries) {
+    for (std::int64_t tries = 0;
+         tries < effort() * most_seeds && smallest.faults.size() > few_faults; ++tries) {
       if (!run_.keep(with_first_messages_hit(kinds, random))) continue;
       drop_faults();
-      tries += most_seeds / 4;
+      tries += effort() * most_seeds / 4;
       if (scenario().faults.size() < smallest.faults.size()) smallest = scenario();
       if (scenario() != smallest) run_.keep(smallest);
     }

@@ -16,6 +16,7 @@ class GuidedRounds : public testing::Test {
     observed.scenario.lock = "redis-setpx";
     fill_defaults(observed.scenario);
     observed.record.cluster.log_patterns = {1};
+    observed.record.leaders = {{.server = "client-1"}};
     profile.type.lease = 5s;
     profile.peers = {"client-1", "client-2", "client-3"};
   }
