@@ -12,6 +12,7 @@
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
 #include "checker/usage/foreign_release.hpp"
+#include "core/fault_kinds.hpp"
 
 namespace lockstep {
 namespace {
@@ -78,7 +79,7 @@ class Meddling {
     const WorldTime before = extended_[event.lock];
     const bool extends =
         event.change == GrantChange::granted || event.change == GrantChange::renewed;
-    if (extends && !found_again) extended_[event.lock] = event.at;
+    if (extends && !found_again) extended_[event.lock] = earliest_start(event);
     if (event.change == GrantChange::renewed && is_foreign(record_, event)) {
       return told(event, claimed, BreachKind::foreign_renewal,
                   "{0} renewed {3}'s lease on {1} at {2}, so it lasts longer than {3} requested");
@@ -98,6 +99,16 @@ class Meddling {
   }
 
  private:
+  /// A server may compute an expiry before it is paused, and commit it afterwards.
+  WorldTime earliest_start(const ServiceEvent& grant) const {
+    const auto pause = std::ranges::find_if(record_.faults, [&](const FaultSpan& fault) {
+      return fault.kind == FaultKindId::pause && fault.from <= grant.at &&
+             fault.to >= grant.at - judged_.lease / 10 &&
+             std::ranges::count(fault.targets, grant.server) > 0;
+    });
+    return pause == record_.faults.end() ? grant.at : pause->from;
+  }
+
   Verdict told(
       const ServiceEvent& event, bool claimed, BreachKind kind,
       fmt::format_string<std::string, const std::string&, std::string, std::string> words) {

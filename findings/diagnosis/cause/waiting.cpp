@@ -52,7 +52,8 @@ class WaitSearch {
     if (waiter == nullptr) return {};
     cause_ = {.anomaly = Anomaly::starvation,
               .units = {waiter},
-              .facts = {{"server", last->server}, {"request", last->name}},
+              .facts = {{"server", last->server},
+                        {"request", last->name.empty() ? "message" : last->name}},
               .marks = {{last, last->answered == never ? "no reply" : "last request"}}};
     const bool is_explained = explain_silence(*last) ||
                               (grants_agree_with_holds(record_) && explain_holder(*last)) ||

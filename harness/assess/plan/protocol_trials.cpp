@@ -91,6 +91,8 @@ std::vector<Trial> ProtocolTrials::of_one_pass() const {
   std::vector<Trial> trials = trials_of_messages();
   if (Trial blackouts = trial_of_blackouts(); !blackouts.scenario.faults.empty())
     trials.insert(trials.begin(), std::move(blackouts));
+  if (Trial outages = trial_of_outages_in_holds(); !outages.scenario.faults.empty())
+    trials.push_back(std::move(outages));
   return trials;
 }
 
@@ -140,6 +142,25 @@ Trial ProtocolTrials::trial_of_blackouts() const {
   add_blackout(trial, target_, selection_, target_.trigger_at(first_hold_ + 2 * gap),
                whole_seconds(target_.lease * 6 / 5));
   trial.scenario.duration = whole_seconds(first_hold_ + 3 * gap + target_.lease);
+  return trial;
+}
+
+/// The servers must remember a holder that outlives them. Its pause gives a rival time to ask.
+Trial ProtocolTrials::trial_of_outages_in_holds() const {
+  Trial trial{.scenario = base_, .conditions = {conditions::blackout}};
+  if (!has_storms() || !lacks_leader_ || target_.servers.empty() || target_.clients.empty())
+    return trial;
+  StormTarget servers = target_;
+  servers.clients.clear();
+  for (const std::uint32_t hold : {1U, 3U}) {
+    const Trigger at_grant{.step = "granted", .occurrence = hold};
+    add_blackout(trial, servers, selection_, at_grant, 50ms);
+    if (trial.scenario.faults.empty() || !selection_.has(conditions::short_pause)) continue;
+    const auto length = std::chrono::floor<std::chrono::milliseconds>(target_.lease / 2);
+    trial.scenario.faults.push_back({"pause", {"self"}, at_grant, length});
+    trial.fault_conditions.push_back(conditions::short_pause);
+  }
+  trial.scenario.duration = whole_seconds(first_hold_ + episode_);
   return trial;
 }
 

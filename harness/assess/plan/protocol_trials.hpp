@@ -31,6 +31,7 @@ class ProtocolTrials final : public ScheduleSource {
  private:
   std::vector<Trial> trials_of_messages() const;
   Trial trial_of_blackouts() const;
+  Trial trial_of_outages_in_holds() const;
 
   Scenario base_;
   FaultSelection selection_;

@@ -7,6 +7,7 @@
 
 #include "checker/usage/holders.hpp"
 #include "checker/usage/waits.hpp"
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/row_stores.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
@@ -100,7 +101,8 @@ class PreconditionCheck {
     });
   }
 
-  /// A file call that waits or is refused may name no data, and neither does a bare connection.
+  /// A file call that waits or is refused may name no data, and neither does a bare connection or a
+  /// datagram.
   bool had_attempt_without_data(const std::string& client, WorldTime from, WorldTime to) const {
     const auto is_lock_call = [&](const PointVisit& visit) {
       if (visit.client == client || visit.kind != PointVisit::Kind::file_call || !visit.event ||
@@ -112,8 +114,13 @@ class PreconditionCheck {
     const auto asks_client = [&](const ObservedConnection& one) {
       return one.client != client && one.server == client && one.closed >= from && one.closed <= to;
     };
+    const auto is_from_rival = [&](const SentDatagram& one) {
+      return one.at >= from && one.at <= to && one.from != client &&
+             std::ranges::count(record_.processes, one.from) > 0;
+    };
     return std::ranges::any_of(log_.visits, is_lock_call) ||
-           std::ranges::any_of(log_.connections, asks_client);
+           std::ranges::any_of(log_.connections, asks_client) ||
+           (record_.datagrams && std::ranges::any_of(record_.datagrams->sent, is_from_rival));
   }
 
   /// A file call becomes an event when it returns.

@@ -293,6 +293,15 @@ TEST(ReleaseRights, HoldForAReleaseThatWasOnItsWayWhenItsCallerCrashed) {
   EXPECT_EQ(play.judge("release-rights").status, Status::violated) << "the next process gave it";
 }
 
+TEST(ReleaseRights, AllowATakeoverIfTheLeaseBeganBeforeItsServerWasPaused) {
+  Play play;
+  play.lease = 100ms;
+  play.granted(210, "a", 0).service(215, GrantChange::expired, "a", 0, 1).granted(215, "b", 1);
+  EXPECT_EQ(play.judge("release-rights").status, Status::violated);
+  play.fault("redis-1", 10, 210, "redis-1 was paused");
+  EXPECT_NE(play.judge("release-rights").status, Status::violated);
+}
+
 TEST(BoundedWait, CountsThoseWhoCalledLaterAndGotItEarlier) {
   Play play;
   play.op(0, "acquire", 10, 100, OpType::ok, "a");

@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "core/datagram_log.hpp"
+
 namespace lockstep::assess {
 namespace {
 
@@ -53,6 +55,26 @@ TEST(Preconditions, AFaultForOneLockNeedsARivalAtThatLock) {
   };
   EXPECT_TRUE(has_rival("sum"));
   EXPECT_FALSE(has_rival("hits"));
+}
+
+TEST(Preconditions, ADatagramOfAnotherClientDuringAPauseIsRivalry) {
+  const Fault fault{"pause", {"self"}, {.step = "point: any"}, 2s};
+  Trial trial{
+      .scenario = {},
+      .attempts = {
+          {.main = {fault}, .condition = conditions::short_pause, .rivalry = {.data = {"sum"}}}}};
+  trial.attempts.front().rivalry.is_about_reported_hold = true;
+  for (const char* sender : {"app-1", "app-2", "store-2"}) {
+    TrialRun run{{}, {true}, {0}};
+    run.outcome.scenario.faults = {fault};
+    Record& record = run.outcome.record;
+    record.processes = {"app-1", "app-2"};
+    record.faults = {{0, "pause", {"app-1"}, "", WorldTime(2s), WorldTime(4s)}};
+    record.events = std::make_shared<EventLog>();
+    record.datagrams = std::make_shared<DatagramLog>(
+        DatagramLog{{{.at = WorldTime(3s), .from = sender, .to = "store-1", .kind = "peek"}}});
+    EXPECT_EQ(preconditions_met(trial, run).at(0), sender == record.processes.back()) << sender;
+  }
 }
 
 TEST(Preconditions, ARivalThatBeginsToWaitForAFileLockDuringAPauseWasKeptOut) {
