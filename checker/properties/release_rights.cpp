@@ -56,7 +56,13 @@ std::int64_t sender(const Record& record, const ServiceEvent& released) {
   const bool same_node =
       released.by != released.holder && name(released.by) == name(released.holder);
   if (!same_node || has_called_release(record, released.by, released)) return released.by;
-  return has_called_release(record, released.holder, released) ? released.holder : released.by;
+  // An attempt that fails gives its votes back without a call of release.
+  const bool was_never_held =
+      !released.owner.empty() &&
+      std::ranges::count(record.beliefs, released.owner, &Belief::owner) == 0;
+  const bool is_late =
+      has_called_release(record, released.holder, released) || (record.datagrams && was_never_held);
+  return is_late ? released.holder : released.by;
 }
 
 bool is_foreign(const Record& record, const ServiceEvent& event) {

@@ -3,6 +3,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "checker/properties/lease_mutex.hpp"
+#include "core/datagram_log.hpp"
 #include "tests/checker/play.hpp"
 #include "tests/support/golden.hpp"
 
@@ -291,6 +292,16 @@ TEST(ReleaseRights, HoldForAReleaseThatWasOnItsWayWhenItsCallerCrashed) {
   EXPECT_EQ(play.judge("release-rights").status, Status::holds);
   play.op(2, "release", 35, 45, OpType::ok, "a");
   EXPECT_EQ(play.judge("release-rights").status, Status::violated) << "the next process gave it";
+}
+
+TEST(ReleaseRights, HoldForALateDatagramOfAFailedAttemptBeforeARestart) {
+  Play play;
+  play.record.processes = {"client-1", "client-2", "client-1"};
+  play.record.datagrams = std::make_shared<DatagramLog>();
+  play.granted(10, "a", 0).released(40, "a", 0, 2);
+  EXPECT_NE(play.judge("release-rights").status, Status::violated);
+  play.believe(0, 12, 20, "a");
+  EXPECT_EQ(play.judge("release-rights").status, Status::violated);
 }
 
 TEST(ReleaseRights, AllowATakeoverIfTheLeaseBeganBeforeItsServerWasPaused) {
