@@ -7,7 +7,7 @@ namespace lockstep {
 /// Messages with random words would each have a kind of their own.
 std::string DatagramWatch::kind_of(const Frame& frame) {
   constexpr std::size_t most_kinds = 32;
-  std::string kind = kind_of_message(frame ? public_text_(frame->describe()) : "");
+  const std::string kind = kind_of_message(frame ? public_text_(frame->describe()) : "");
   if (kinds_.size() < most_kinds) kinds_.insert(kind);
   return kinds_.contains(kind) ? kind : "other";
 }
