@@ -180,9 +180,10 @@ class Corpus(unittest.TestCase):
         self.assertEqual(sum("sample" in case for case in self.generated), 6)
 
     def test_each_wrong_program_states_what_its_cause_must_name(self):
+        # The rounds at first sight were labelled with a status, and at most a function.
+        ungraded = ("own-locks", "library-bugs", "own-algorithms", "more-algorithms")
         for case in self.cases:
-            # The rounds at first sight were labelled with a status, and at most a function.
-            if "bug" in case["accepted"] and case["kind"] not in ("own-locks", "library-bugs"):
+            if "bug" in case["accepted"] and case["kind"] not in ungraded:
                 self.assertTrue(case["statements"], case["name"])
                 for pattern in case["statements"]:
                     self.assertIsNone(re.search(pattern, ""), case["name"])

@@ -70,6 +70,7 @@ TEST(Preconditions, ADatagramOfAnotherClientDuringAPauseIsRivalry) {
     Record& record = run.outcome.record;
     record.processes = {"app-1", "app-2"};
     record.faults = {{0, "pause", {"app-1"}, "", WorldTime(2s), WorldTime(4s)}};
+    record.healed_at = record.ended_at = WorldTime(20s);
     record.events = std::make_shared<EventLog>();
     record.datagrams = std::make_shared<DatagramLog>(
         DatagramLog{{{.at = WorldTime(3s), .from = sender, .to = "store-1", .kind = "peek"}}});
