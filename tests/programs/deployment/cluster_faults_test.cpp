@@ -175,7 +175,7 @@ for number in range(9999):
 TEST_F(DeeperClusterFaults, SLOW_ATestDuplicatesTheDatagramsOfServersThatSendAny) {
   EXPECT_THAT(said_by({"test", cluster(counting_server), "--faults", "duplicate", "--quick",
                        "--findings", "none"}),
-              AllOf(StartsWith("BUG"), HasSubstr("db-1 aborted"), HasSubstr("duplicated")));
+              AllOf(StartsWith("BUG"), HasSubstr("db-1 aborted"), HasSubstr("arrived twice")));
 }
 
 TEST_F(DeeperClusterFaults, SLOW_AFloodOfMessagesEndsTheRunWithoutAVerdict) {
