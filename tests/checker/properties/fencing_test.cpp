@@ -281,7 +281,7 @@ Play turns_of_workers(std::uint64_t second, std::uint64_t third) {
   return play;
 }
 
-TEST(TokenOrder, IsJudgedFromTheTurnsOfWorkersWithoutTheServicesLog) {
+TEST(TokenOrder, IsCheckedFromTheTurnsOfWorkersWithoutTheServicesLog) {
   const Verdict rising = turns_of_workers(6, 7).judge("token-order");
   EXPECT_EQ(rising.status, Status::holds);
   EXPECT_TRUE(rising.tested);
