@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
@@ -9,6 +10,7 @@
 #include "formats/history/csv.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/log.hpp"
+#include "formats/history/op_words.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/logs/log_kinds.hpp"
 #include "formats/syntax/json_objects.hpp"
@@ -23,6 +25,19 @@ namespace {
 constexpr std::string_view blank_bytes = " \t\r\n\f,";
 
 constexpr std::size_t head_size = std::size_t{1} << 16;
+
+/// uchardet needs more characters than a log with only two Asian words has. Those are usually the
+/// words for acquire and release. Returns an empty name if no encoding shows one.
+std::string code_page_of_operations(std::string_view bytes) {
+  constexpr std::size_t sample_bytes = 256;  // In more text, a word could appear by chance.
+  if (!has_legacy_encoding(bytes.substr(0, head_size))) return {};
+  const auto* first = std::ranges::find_if(bytes, [](unsigned char byte) { return byte >= 0x80; });
+  const std::string_view sample = std::string_view(first, bytes.end()).substr(0, sample_bytes);
+  for (const char* name : {"GB18030", "CP932", "EUC-JP", "CP949", "BIG5"}) {
+    if (mentions_operation_in_asian_script(from_code_page(sample, name).value_or(""))) return name;
+  }
+  return {};
+}
 
 constexpr std::string_view known_formats =
     "the supported history formats are JSON Lines, Jepsen's EDN and logs, CSV with a header, and "
@@ -192,7 +207,8 @@ FileResult<std::string> read_history_content(const std::filesystem::path& path,
     if (const FileResult<void> ok = begins_well(*content); !ok) return misread(ok.error());
   }
   if (!content || begins_as_history_proto(*content)) return content;
-  if (std::optional<std::string> plain = decode_text(*content, code_page)) {
+  const std::string encoding = code_page.empty() ? code_page_of_operations(*content) : code_page;
+  if (std::optional<std::string> plain = decode_text(*content, encoding)) {
     content = std::move(*plain);
   }
   return content;

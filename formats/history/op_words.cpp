@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -91,6 +92,19 @@ std::string_view lock_operation_from_synonym(std::string_view word) {
   const std::string plain = fold_word(word);
   if (list_contains(acquire_synonyms, plain)) return "acquire";
   return list_contains(release_synonyms, plain) ? "release" : "";
+}
+
+bool mentions_operation_in_asian_script(std::string_view text) {
+  constexpr unsigned char first_byte_of_kana = 0xE3;  // in UTF-8; the other scripts follow
+  for (const std::string_view list : {acquire_synonyms, release_synonyms}) {
+    for (const auto letters : std::views::split(list, ' ')) {
+      const std::string_view word(letters.begin(), letters.end());
+      if (static_cast<unsigned char>(word.front()) >= first_byte_of_kana &&
+          text.find(word) != std::string_view::npos)
+        return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace lockstep

@@ -15,6 +15,10 @@ std::optional<OpType> type_from_synonym(std::string_view word);
 /// string for an unknown word.
 std::string_view lock_operation_from_synonym(std::string_view word);
 
+/// True if `text` has a Chinese, Japanese or Korean word for acquire or release. Those languages
+/// need no spaces, so it may be part of a longer word.
+bool mentions_operation_in_asian_script(std::string_view text);
+
 /// True if the space-separated `list` contains `word`.
 bool list_contains(std::string_view list, std::string_view word);
 
