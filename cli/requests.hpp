@@ -57,7 +57,7 @@ struct SweepRequest {
   std::optional<std::uint64_t> runs;  // 1000; with a budget, as many as fit
   std::uint64_t workers = 0;
   bool stop_at_first = false;
-  std::string strategy = "swarm";       // "exhaustive" leads to ExhaustRequest
+  std::string strategy;  // empty: the usual one; "exhaustive" leads to ExhaustRequest
   std::optional<std::uint64_t> placed;  // with that: how many faults at most; 1
   std::string expect = "safe";
   bool shrink = true;                 // what is kept

@@ -122,7 +122,7 @@ lockstep_unity_group(harness contained contention directed_faults distrust draw 
   recorder_store recorder_trace run shrink analysis/counterfactual injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
-  isolation/packet matrix/fencing search/exhaust search/state_count search/strategies/random
+  isolation/packet isolation/plugin_variables matrix/fencing search/exhaust search/state_count search/strategies/random
   search/strategies/strategy)
 lockstep_unity_group(harness sweep analysis/odds catalog/defects matrix/expected_verdicts
   matrix/matrix
@@ -211,5 +211,6 @@ lockstep_unity_group(programs/deployment/directed conductor changed_data checked
 lockstep_unity_group(programs/deployment/directed/stores mysql_store mysql_tables postgres_store
   redis_store sql_store)
 lockstep_unity_group(tests/programs copies/copies_test copies/runtimes_test)
-lockstep_unity_group(harness/assess plan/storm plan/protocol_trials experiments/storm_shrinking)
+lockstep_unity_group(harness/assess plan/storm plan/storm_source plan/program_storms
+  plan/protocol_trials plan/adversary plan/adversary_strategy experiments/storm_shrinking)
 lockstep_unity_group(findings diagnosis/cause/datagram_cause diagnosis/cause/acquisition)

@@ -1,5 +1,5 @@
 #pragma once
-// The datagrams of a run, and what the network did to each of them.
+// The datagrams of a run, the messages between its peers, and what the network did to each.
 
 #include <cstdint>
 #include <optional>
@@ -11,10 +11,14 @@
 
 namespace lockstep {
 
-/// A fault with this step hits one datagram from its first target to its second one. Its `detail`
-/// is the datagram's kind, and its `occurrence` counts that kind on that link. Without a kind, all
-/// datagrams count.
+struct Record;
+
+/// A fault with this step hits one message from its first target to its second one. Its `detail`
+/// is the message's kind, and its `occurrence` counts that kind on that link. Without a kind, all
+/// messages count.
 constexpr std::string_view message_step = "message";
+/// Messages with random words would each have a kind of their own, so further ones count as one.
+constexpr std::size_t most_kinds_of_message = 32;
 
 struct SentDatagram {
   WorldTime at{};
@@ -33,7 +37,15 @@ struct SentDatagram {
 
 struct DatagramLog {
   std::vector<SentDatagram> sent{};
+  /// The writes of real programs to TCP connections within their own group. One write may have
+  /// several messages, or a part of one. Only a reset loses it, and `transit` is only its delay.
+  std::vector<SentDatagram> streamed{};
 };
+
+bool has_datagrams(const Record& record);
+/// Whether a message between these nodes went into a connection at that time.
+bool was_streamed(const Record& record, const std::string& from, const std::string& to,
+                  WorldTime at);
 
 struct Arrival {
   WorldTime at{};
@@ -41,7 +53,7 @@ struct Arrival {
 };
 
 /// In the order of time. A duplicated datagram has two.
-std::vector<Arrival> arrivals_in(const DatagramLog& log);
+std::vector<Arrival> arrivals_in(const std::vector<SentDatagram>& messages);
 
 /// Whether the network loses, duplicates or reorders messages even without a fault.
 constexpr bool is_noisy(const NetworkProfile& network) {

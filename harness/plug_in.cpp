@@ -113,4 +113,12 @@ bool needs_plug_in(const Scenario& scenario) {
                      [](const Fault& fault) { return added_fault_kinds().has(fault.kind); });
 }
 
+bool has_own_servers(const Backend& lock) {
+  return std::ranges::none_of(all_backends(), [&](const Backend& other) {
+    Scenario of_other;
+    of_other.lock = other.name;
+    return other.product == lock.product && !needs_plug_in(of_other);
+  });
+}
+
 }  // namespace lockstep

@@ -28,4 +28,7 @@ Result<void> add_to_tables(const PlugIn& added);
 /// Whether its lock, its workload or one of its faults came with a plug-in.
 bool needs_plug_in(const Scenario& scenario);
 
+/// Whether a plugin's lock uses none of the built-in servers.
+bool has_own_servers(const Backend& lock);
+
 }  // namespace lockstep

@@ -16,7 +16,7 @@
 #include "core/scenario.hpp"
 #include "env/guests.hpp"
 #include "harness/contention.hpp"
-#include "harness/datagram_watch.hpp"
+#include "harness/message_watch.hpp"
 #include "harness/directed_faults.hpp"
 #include "harness/distrust.hpp"
 #include "harness/live_run.hpp"
@@ -138,7 +138,7 @@ class Run {
     recorder_.set_servers(names.servers, scenario_.lock_settings);
     if (backend_.end_grant != nullptr) world_.set_operator([this] { call_operator(); });
     watch_sends(names);
-    watch_datagrams();
+    watch_messages();
     if (!options_.reseed) return;
     world_.call_at(options_.reseed->at, [this] {
       world_.reseed(options_.reseed->seed);
@@ -178,14 +178,15 @@ class Run {
   }
 
   /// A built-in lock sends too many for a log that nothing reads.
-  void watch_datagrams() {
+  void watch_messages() {
     const auto hits_message = [](const Fault& fault) { return fault.when.step == message_step; };
     const bool is_built_in = !guests_ && !added_backends().has(scenario_.lock);
     if (is_built_in && std::ranges::none_of(scenario_.faults, hits_message)) return;
-    datagrams_.emplace(*nemesis_, [this](std::string text) {
+    messages_ = std::make_shared<MessageWatch>(*nemesis_, outcome_.record, [this](std::string text) {
       return guests_ ? guests_->without_secrets(std::move(text)) : text;
     });
-    world_.route_datagrams(std::bind_front(&DatagramWatch::route, &*datagrams_));
+    world_.route_datagrams(std::bind_front(&MessageWatch::route, messages_.get()));
+    if (guests_) world_.interceptors().push_back(messages_);
   }
 
   void invite(const NodeNames& names) {
@@ -371,7 +372,7 @@ class Run {
   void close() {
     recorder_.close();
     Record& record = outcome_.record;
-    if (datagrams_) record.datagrams = datagrams_->log();
+    if (messages_) record.datagrams = messages_->log();
     if (guests_) {
       guests_->leave(record);
       Guests::Problems problems = guests_->problems();
@@ -510,7 +511,7 @@ class Run {
   NodeId resource_ = no_node;
   std::unique_ptr<Nemesis> nemesis_;
   std::optional<DirectedFaults> directed_;
-  std::optional<DatagramWatch> datagrams_;
+  std::shared_ptr<MessageWatch> messages_;
   std::unique_ptr<Guests> guests_;
   sim::World world_;  // after what its callbacks use, so that it is destroyed before
   Recorder recorder_;

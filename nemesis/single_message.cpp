@@ -34,7 +34,7 @@ std::string rough_transit(const Fault& fault) {
 
 FaultKind faults::lose_message() {
   return {.name = "lose-message",
-          .summary = "one datagram from the first target to the second is lost",
+          .summary = "one message from the first target to the second is lost; on TCP, in a reset",
           .amount = "",
           .at_once = true,
           .only_by_name = true,
@@ -59,7 +59,7 @@ FaultKind faults::lose_message() {
 
 FaultKind faults::delay_message() {
   return {.name = "delay-message",
-          .summary = "one datagram from the first target to the second is late",
+          .summary = "one message from the first target to the second is late",
           .amount = "the time until it arrives, in nanoseconds",
           .at_once = true,
           .only_by_name = true,

@@ -11,7 +11,7 @@ foreach(directory playground core env sim backends workloads checker nemesis for
   lockstep_sources(found ${directory})
   list(APPEND sources ${found})
 endforeach()
-foreach(pattern playground/wasm/main harness/contention harness/datagram_watch
+foreach(pattern playground/wasm/main harness/contention harness/message_watch
     harness/directed_faults harness/distrust
     harness/problems harness/quorum harness/recorder* harness/run formats/syntax/json_objects
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8

@@ -13,6 +13,7 @@
 #include "checker/property.hpp"
 #include "checker/usage/foreign_release.hpp"
 #include "core/fault_kinds.hpp"
+#include "core/datagram_log.hpp"
 
 namespace lockstep {
 namespace {
@@ -61,7 +62,7 @@ std::int64_t sender(const Record& record, const ServiceEvent& released) {
       !released.owner.empty() &&
       std::ranges::count(record.beliefs, released.owner, &Belief::owner) == 0;
   const bool is_late =
-      has_called_release(record, released.holder, released) || (record.datagrams && was_never_held);
+      has_called_release(record, released.holder, released) || (has_datagrams(record) && was_never_held);
   return is_late ? released.holder : released.by;
 }
 

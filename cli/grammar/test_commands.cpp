@@ -75,6 +75,7 @@ OptionGroups bind_sweep(Request& request) {
                .by_default("--shrink"),
            Option{"--strategy", "NAME", &sweep.strategy,
                   "How to choose faults (see `lockstep list strategies`)"}
+               .by_default("adversary or swarm")
                .listed_in({"strategies"}),
            Option{"--max-faults", "N", &sweep.placed,
                   "Maximum faults per run with `--strategy exhaustive`"}

@@ -11,6 +11,7 @@
 #include "formats/wording/plain.hpp"
 #include "formats/wording/plugin_flags.hpp"
 #include "include/lockstep/plugin.hpp"
+#include "harness/isolation/plugin_variables.hpp"
 
 namespace lockstep {
 namespace {
@@ -67,6 +68,7 @@ Checked<void> load(const std::string& file, PlugIn& added) {
   const auto entrance = reinterpret_cast<Entrance>(dlsym(library, "lockstep_plugin"));
   if (entrance == nullptr)
     return refuse(file, "this plugin does not export the function lockstep_plugin");
+  watch_variables_of_library(reinterpret_cast<const void*>(entrance));
   try {
     entrance(added);
   } catch (const std::exception& thrown) {

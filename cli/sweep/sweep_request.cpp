@@ -8,6 +8,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "formats/text/suggest.hpp"
 #include "formats/wording/plain.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
 
@@ -24,7 +25,7 @@ Checked<void> check_campaign(const SweepJob& job) {
   if (find_strategy(job.strategy)->learns) {
     return wrong_usage(
         "this strategy learns from earlier runs, so its campaign cannot be resumed or sharded",
-        "--strategy " + job.strategy, "use --strategy swarm or random with --campaign");
+        "--strategy " + job.strategy, "use --strategy adversary, swarm or random with --campaign");
   }
   std::error_code absent;
   if (!job.resume && std::filesystem::exists(job.campaign, absent)) {
@@ -35,12 +36,20 @@ Checked<void> check_campaign(const SweepJob& job) {
 }
 
 Checked<void> check_strategy(const std::string& name) {
-  if (find_strategy(name) != nullptr) return {};
+  if (name.empty() || find_strategy(name) != nullptr) return {};
   std::vector<std::string> known;
   for (const Strategy& strategy : all_strategies()) known.emplace_back(strategy.name);
   const std::string near = did_you_mean(name, known);
   return wrong_usage(fmt::format("there is no strategy \"{}\"", name), "--strategy " + name,
                      near.empty() ? "run 'lockstep list strategies'" : near);
+}
+
+/// The targeted faults of swarm were made for the built-in servers.
+std::string usual_strategy(const SweepRequest& request, const DrawOptions& options) {
+  const bool has_default_faults =
+      request.scenario.faults == std::vector{std::string(default_faults_name)};
+  const bool is_own = uses_real_programs(options.base) || has_own_servers(*find_backend(options.base.lock));
+  return has_default_faults && is_own && !request.scenario.fault_every ? "adversary" : "swarm";
 }
 
 }  // namespace
@@ -50,12 +59,12 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   Checked<DrawOptions> options = drawing(request.scenario);
   if (!options) return complain(options.error());
   options->swarm = true;
-  // The other strategies aim faults themselves.
-  if (request.strategy != "swarm" && uses_default_faults(*options))
-    options->faults = fallback_faults(options->base);
   SweepJob job;
+  job.strategy = request.strategy.empty() ? usual_strategy(request, *options) : request.strategy;
+  // The other strategies aim faults themselves.
+  if (job.strategy != "swarm" && job.strategy != "adversary" && uses_default_faults(*options))
+    options->faults = fallback_faults(options->base);
   job.options = std::move(*options);
-  job.strategy = request.strategy;
   job.runs = request.runs.value_or(request.budget ? without_end : usual_runs);
   job.workers = static_cast<unsigned>(request.workers);
   const auto required = required_properties(request.required);

@@ -87,15 +87,15 @@ std::string command_for_seed(const SweepRequest& request, const FinishedSweep& s
                              std::uint64_t seed) {
   ScenarioRequest scenario = request.scenario;
   // What a learning strategy draws for a seed depends on all runs before it.
-  const bool learns = find_strategy(request.strategy)->learns;
+  const bool learns = find_strategy(sweep.strategy)->learns;
   if (!learns) scenario.seed = std::to_string(seed);
-  scenario.swarm |= request.strategy == "swarm";
-  if (request.strategy == "swarm") return command_of(scenario, true) + require_flag(sweep.required);
+  scenario.swarm |= sweep.strategy == "swarm";
+  if (sweep.strategy == "swarm") return command_of(scenario, true) + require_flag(sweep.required);
   const Shard shard = learns ? sweep.shard : Shard();
   // Without --shard, the environment may choose one again.
   return fmt::format(
       "lockstep sweep{}{} --strategy {} --runs {}{} -o out/seed-{}", words_of(scenario, true),
-      require_flag(sweep.required), request.strategy,
+      require_flag(sweep.required), sweep.strategy,
       learns ? seed - sweep.options.base.seed + 1 : 1,
       sweep.shard.count > 1 ? fmt::format(" --shard {}/{}", shard.index + 1, shard.count) : "",
       seed);

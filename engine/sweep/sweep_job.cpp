@@ -8,14 +8,12 @@
 #include <mutex>
 
 #include "backends/backend.hpp"
-#include "checker/violation.hpp"
 #include "core/sorting.hpp"
 #include "engine/sweep/campaign_rows.hpp"
 #include "engine/sweep/progress_line.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/assess/status/run_report.hpp"
 #include "harness/campaign/missing.hpp"
-#include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
 
@@ -120,19 +118,8 @@ class Work {
 
   /// Several threads call this at once.
   std::string rated_pattern(const Outcome& outcome) {
-    const auto note_of = [this](const Outcome& whole) {
-      return pattern_note(whole, rating_label(rater_.rate(whole).symptom));
-    };
     if (!outcome.failure.empty() || !outcome.diverged.empty()) return pattern_note(outcome, "");
-    if (!needs_plug_in(outcome.scenario) || first_violation_of(outcome) == nullptr)
-      return note_of(outcome);
-    // A plugin's run has left its record in its process.
-    rater_.learn_lock_type();
-    const auto rate_again = [&] {
-      const Outcome whole = run(outcome.scenario, {.event_limit = event_limit_of(job_.bounds)});
-      return whole.digest == outcome.digest ? note_of(whole) : pattern_note(outcome, "");
-    };
-    return text_from_child(rate_again, job_.bounds).value_or(pattern_note(outcome, ""));
+    return pattern_note(outcome, rating_label(rater_.rate(outcome).symptom));
   }
 
   FailureRow noted_failure(const RunDone& run) {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "checker/check_result.hpp"
 #include "checker/property.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/injection/aim.hpp"
-#include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "harness/search/exhaust.hpp"
 
@@ -42,6 +42,7 @@ class ExhaustiveStage {
   Fact search(assess::Findings& findings, const std::function<bool()>& should_stop) {
     if (options_.kinds.empty()) return {};
     const Outcome calm = watched_run(options_.base, {.trace = true}, job_.bounds);
+    leave_out_unchecked_properties(calm);
     const std::uint64_t placements = next_faults(calm, options_.kinds).size();
     if (placements == 0) return {};
     const std::uint64_t most_runs = affordable_runs(calm);
@@ -67,10 +68,18 @@ class ExhaustiveStage {
   }
 
  private:
+  /// Some need a record of the service's grants, which a plugin need not keep.
+  void leave_out_unchecked_properties(const Outcome& calm) {
+    for (const Verdict& verdict : calm.verdicts) {
+      if (!is_inconclusive(verdict)) continue;
+      std::erase(options_.properties, verdict.property);
+      unchecked_.push_back(verdict.property);
+    }
+  }
+
   /// It depends on no clock, so every machine reports the same bound.
   std::uint64_t affordable_runs(const Outcome& calm) const {
-    // Starting a plugin's process takes as long as this many events.
-    const std::uint64_t overhead = needs_plug_in(options_.base) ? 1500 : 100;
+    constexpr std::uint64_t overhead = 100;  // A run's start takes as long as this many events.
     const auto seconds = static_cast<std::uint64_t>(job_.budget.value_or(usual_model_budget) / 1s);
     return seconds * assess::model_events_per_second / budget_divisor /
            (calm.stats.events + overhead);
@@ -81,12 +90,6 @@ class ExhaustiveStage {
   }
 
   bool fails(const Outcome& outcome, FindingKind mildest) const {
-    if (needs_plug_in(outcome.scenario) && outcome.record.processes.empty())
-      return fails_with_record(watched_run(outcome.scenario, {}, job_.bounds), mildest);
-    return fails_with_record(outcome, mildest);
-  }
-
-  bool fails_with_record(const Outcome& outcome, FindingKind mildest) const {
     const std::optional<assess::Symptom> symptom = classify(outcome, trial_of(outcome), type_);
     return symptom && symptom->kind <= mildest;
   }
@@ -95,8 +98,9 @@ class ExhaustiveStage {
     if (result.interrupted) return "the time ended after " + counted(result.runs, "run");
     const Scenario& base = options_.base;
     const auto operations = static_cast<std::uint64_t>(base.workload_settings.number("operations"));
-    const std::string open =
+    std::string open =
         result.undecided == 0 ? "" : fmt::format("; {} had no result", grouped(result.undecided));
+    if (!unchecked_.empty()) open += fmt::format("; {} could not be checked", listed(unchecked_));
     return fmt::format("no {} with up to {} at any step of {} with {} each ({}{})",
                        has_risk ? "bug" : "bug or risk", counted(options_.faults, "fault"),
                        counted(static_cast<std::uint64_t>(base.clients), "client"),
@@ -107,6 +111,7 @@ class ExhaustiveStage {
   assess::LockType type_;
   const std::unique_ptr<const assess::Plan> small_plan_;  // It names the conditions of a run.
   ExhaustOptions options_;
+  std::vector<std::string> unchecked_;
 };
 
 }  // namespace

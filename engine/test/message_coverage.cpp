@@ -11,7 +11,7 @@ namespace {
 
 std::string faults_of_kind(const assess::MessageFaults& faults) {
   std::vector<std::string> words;
-  if (faults.was_lost) words.emplace_back("lost");
+  if (faults.was_lost) words.emplace_back(faults.is_streamed ? "lost in a reset" : "lost");
   if (faults.was_duplicated) words.emplace_back("duplicated");
   if (faults.was_delayed) words.emplace_back("delayed");
   return words.empty() ? "never hit by a fault" : listed(words);

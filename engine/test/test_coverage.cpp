@@ -137,7 +137,7 @@ TestReport coverage_report(const assess::Plan& plan, const assess::Findings& fin
   report.has_no_lease = !type.is_program && (!claims.expires || claims.held_by_connection);
   if (type.lease_is_known && !report.has_no_lease) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
-  if (type.is_program) report.facts = message_facts(findings.evidence, plan);
+  report.facts = message_facts(findings.evidence, plan);
   if (!findings.excused_error.empty()) {
     report.warnings.push_back("the program exited with an error under " + findings.excused_error);
   }

@@ -11,6 +11,7 @@
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/stalls.hpp"
 #include "harness/isolation/divergence.hpp"
+#include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -304,6 +305,14 @@ void test_each_lock(Plan& plan, const SearchOptions& options, Findings& findings
   }
 }
 
+/// Only a sample of a plugin's runs has been repeated.
+void check_that_findings_repeat(Findings& findings, const Bounds& bounds) {
+  for (const FailedTrial& one : findings.list) {
+    if (findings.divergence.empty() && needs_plug_in(one.trial.scenario))
+      findings.divergence = watched_run(one.trial.scenario, {}, bounds).diverged;
+  }
+}
+
 }  // namespace
 
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
@@ -322,6 +331,7 @@ Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
     if (plan.is_complete()) test_each_lock(plan, options, findings, pool);
     if (findings.was_stopped || !findings.divergence.empty()) break;
   }
+  check_that_findings_repeat(findings, options.bounds);
   return findings;
 }
 

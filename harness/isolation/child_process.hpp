@@ -1,22 +1,42 @@
 #pragma once
-// Helpers for the child process that runs a plugin's code.
+// A child process that runs scenarios with a plugin's code, one after the other.
 
-#include <cstdint>
-#include <mutex>
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+
+#include "harness/contained.hpp"
+#include "harness/isolation/packet.hpp"
 
 namespace lockstep {
 
-/// Hold this mutex from creating a child's pipe until the parent has closed the write end.
-/// Otherwise another child could inherit that end and keep the pipe open.
-///
-/// The first call runs a short simulation to initialize the function-local statics. A child would
-/// wait forever for a static that another thread was initializing at the time of the fork.
-std::mutex& fork_mutex();
+/// The process dies with this object, or with the thread that has made it.
+class ChildProcess {
+ public:
+  /// The bounds of CPU time, memory and output hold for all of its runs together.
+  explicit ChildProcess(const Bounds& bounds) : bounds_(bounds) {}
+  ChildProcess(const ChildProcess&) = delete;
+  ChildProcess& operator=(const ChildProcess&) = delete;
+  ~ChildProcess();
 
-/// Returns the size of this process's address space, in bytes.
-std::uint64_t mapped_bytes();
+  /// The first call starts the process. It makes a run twice if that is its first one, or if the
+  /// run has changed a plugin's variables. If it dies, the outcome says why.
+  Outcome run(const ChildRequest& request);
 
-/// Sets the soft and the hard limit of a resource (RLIMIT_...), so that it cannot be raised again.
-void set_resource_limit(int resource, std::uint64_t value);
+  bool can_go_on(const Bounds& bounds) const { return can_go_on_ && bounds == bounds_; }
+  bool was_out_of_time() const { return was_out_of_time_; }
+
+ private:
+  void start(const ChildRequest& first);
+  int wait_for_end();
+
+  Bounds bounds_;
+  pid_t id_ = -1;
+  int socket_ = -1;
+  int output_ = -1;  // what it has printed
+  bool can_go_on_ = false;
+  bool was_out_of_time_ = false;
+};
 
 }  // namespace lockstep

@@ -1,17 +1,32 @@
 #pragma once
-// An Outcome as bytes between two processes of the same program.
+// What travels between Lockstep and the process that runs a plugin's code.
 
+#include <optional>
 #include <string>
-#include <string_view>
 
 #include "core/outcome.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep {
 
-/// Verdicts, digest, stats and how the run ended: not the record, trace or checkpoints.
-std::string packed(const Outcome& outcome);
+/// Scenario::programs does not travel, and of the options only what concerns a model.
+struct ChildRequest {
+  Scenario scenario;
+  RunOptions options{};
+};
 
-/// The reverse. False when the bytes are not all there; then `outcome` is of no use.
-bool unpack(std::string_view bytes, Outcome& outcome);
+/// The outcome travels without its scenario, trace and checkpoints, and without what only real
+/// programs record.
+struct ChildReply {
+  Outcome outcome;
+  bool can_go_on = false;  // The process is fit for another run.
+};
+
+std::string packed(const ChildRequest& request);
+std::string packed(const ChildReply& reply);
+
+// These return nothing if the bytes are incomplete.
+std::optional<ChildRequest> unpack_request(const std::string& bytes);
+std::optional<ChildReply> unpack_reply(const std::string& bytes);
 
 }  // namespace lockstep

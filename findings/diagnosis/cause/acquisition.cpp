@@ -87,12 +87,12 @@ const Arrival* Acquisition::consent_of(const std::string& node) const {
 }
 
 std::optional<Acquisition> acquisition_of(const Record& record, const Belief& hold) {
-  const std::vector<Arrival> arrivals = arrivals_in(*record.datagrams);
+  const std::vector<Arrival> arrivals = arrivals_in(record.datagrams->sent);
   return round_until(hold.from, record, arrivals, hold, kind_of_consent(record, arrivals));
 }
 
 std::optional<Acquisition> phase_before(const Record& record, const Acquisition& last) {
-  const std::vector<Arrival> arrivals = arrivals_in(*record.datagrams);
+  const std::vector<Arrival> arrivals = arrivals_in(record.datagrams->sent);
   const WorldTime end = last.request->at;
   const auto reply = std::ranges::find_if(std::views::reverse(arrivals), [&](const Arrival& one) {
     return one.at <= end && one.datagram->to == last.client;

@@ -148,7 +148,7 @@ class DatagramCauses {
   }
 
   Found old_message_between(const std::string& voter, WorldTime from, WorldTime to) const {
-    for (const Arrival& arrival : arrivals_in(*record_.datagrams)) {
+    for (const Arrival& arrival : arrivals_in(record_.datagrams->sent)) {
       const SentDatagram& old = *arrival.datagram;
       if (arrival.at < from || arrival.at > to || old.to != voter || old.from != first_->client ||
           old.at >= first_->request->at || old.kind == first_->request->kind ||
@@ -177,7 +177,7 @@ class DatagramCauses {
 }  // namespace
 
 Reason datagram_reason(const Outcome& outcome, const Failure& failure, Reason reason) {
-  if (!outcome.record.datagrams || !failure.incident) return reason;
+  if (!has_datagrams(outcome.record) || !failure.incident) return reason;
   const DatagramCauses causes(outcome, failure);
   Found found = causes.mistake_of_holder();
   if (!found && !reason.assumption && reason.fix_kind == FixKind::none)
@@ -198,7 +198,8 @@ StoryStep step_of_message(const Outcome& outcome, const FaultSpan& fault) {
                  .source = source_of(outcome.record.faults, fault),
                  .detail = {.request = planned.detail, .server = fault.targets.at(1)}};
   if (fault.kind == FaultKindId::lose_message) {
-    step.mark = "lost";
+    const bool is_reset = was_streamed(outcome.record, step.who, step.detail.server, fault.from);
+    step.mark = is_reset ? "lost in a reset" : "lost";
   } else if (fault.kind == FaultKindId::delay_message) {
     step.mark = format_rounded(transit) + " late";
   } else {

@@ -273,21 +273,12 @@ class Director final : public FaultDirector, private DirectorState {
   WaitOrder order_;
 };
 
-/// A plugin runs in a child process, which returns no record. Only a failure needs one.
-Outcome run_model(const Scenario& scenario, const Bounds& bounds, bool needs_record) {
-  if (!needs_plug_in(scenario)) return run(scenario, {.event_limit = bounds.events});
-  if (needs_record) return watched_run(scenario, {}, bounds);
-  Outcome outcome = run_by_origin(scenario, bounds);
-  if (first_violation_of(outcome) == nullptr) return outcome;
-  return watched_run(scenario, {}, bounds);
-}
-
 }  // namespace
 
 TrialRun run_trial(const Trial& trial, const Bounds& bounds) {
   TrialRun made{.outcome = {}, .was_made = std::vector<bool>(trial.attempts.size())};
   if (find_backend(trial.scenario.lock)->guests == nullptr) {
-    made.outcome = run_model(trial.scenario, bounds, trial.is_probe || trial.saved);
+    made.outcome = run_by_origin(trial.scenario, bounds);
     return made;
   }
   Director director(trial, made);

@@ -221,7 +221,7 @@ class EnvelopeSearch {
     if (!problems.empty()) return refused(std::move(point), problems.front());
     for (const Scenario& scenario : worst_runs(x, point.y)) {
       if (interrupted()) return point;
-      Outcome outcome = counted(watched_run(scenario, run_options(), options_.bounds));
+      Outcome outcome = counted(run_by_origin(scenario, options_.bounds, run_options()));
       if (note_harm(point, outcome)) return point;
       if (point.state == PointState::safe && !ended_well(outcome)) {
         point.state = PointState::undecided;

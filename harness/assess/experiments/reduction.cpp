@@ -7,6 +7,7 @@
 #include "checker/usage/peers.hpp"
 #include "checker/violation.hpp"
 #include "core/cancellation.hpp"
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/scenario.hpp"
 #include "harness/assess/experiments/controls.hpp"
@@ -48,7 +49,7 @@ Outcome Reduction::run(const Trial& trial) {
 }
 
 Outcome Reduction::outcome_of(const Scenario& scenario) {
-  return type_.is_program ? runs_.run_one(scenario) : watched_run(scenario);
+  return type_.is_program ? runs_.run_one(scenario) : run_by_origin(scenario);
 }
 
 bool Reduction::keep(const Trial& trial) {
@@ -128,7 +129,7 @@ void Reduction::shrink_many_faults() {
                                  failed_.trial.attempts.empty() &&
                                  (type_.is_program || needs_plug_in(scenario_));
   if ((!has_many && !may_name_messages) || (!best_ && !keep(scenario_))) return;
-  if (!has_many && !best_->record.datagrams) return;
+  if (!has_many && !has_datagrams(best_->record)) return;
   const auto time_of_failure = [this]() -> std::optional<Duration> {
     const Verdict* const verdict = violation_of(*best_, symptom_.property);
     if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property))

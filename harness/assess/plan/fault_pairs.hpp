@@ -1,5 +1,5 @@
 #pragma once
-// The schedules of the guided search for programs that form no cluster. The plan waits for recovery
+// The adversary's aimed faults for programs that form no cluster. The plan waits for recovery
 // after each fault. Here a second one follows at once, at another point or in another client.
 
 #include <set>

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checker/usage/peers.hpp"
+#include "core/datagram_log.hpp"
 #include "harness/injection/aim.hpp"
 
 namespace lockstep::assess {
@@ -12,7 +13,7 @@ constexpr Duration time_to_restart = 2s;
 
 /// In a protocol of its own, a restarted node may free the lock with any of its messages.
 bool follows_restart(const Record& record) {
-  if (record.beliefs.size() < 2 || !(has_peers(record) || record.datagrams)) return false;
+  if (record.beliefs.size() < 2 || !(has_peers(record) || has_datagrams(record))) return false;
   const WorldTime next = record.beliefs[1].from;
   return next >= record.healed_at && next <= record.healed_at + time_to_restart;
 }

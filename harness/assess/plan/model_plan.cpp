@@ -1,14 +1,16 @@
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <map>
 #include <set>
 #include <span>
 
 #include "backends/backend.hpp"
 #include "core/fault_kinds.hpp"
+#include "harness/assess/plan/adversary.hpp"
 #include "harness/assess/plan/model_injections.hpp"
 #include "harness/assess/plan/plan.hpp"
-#include "harness/assess/plan/storm.hpp"
+#include "harness/assess/plan/storm_source.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
@@ -28,6 +30,11 @@ constexpr std::uint64_t last_plain_round = 3;
 
 /// A plan needs these to try every condition once.
 constexpr std::uint64_t required_rounds = 2;
+
+constexpr std::int64_t leases_per_episode = 8;
+// The storms of each round. The other trials know little about a plugin's own protocol.
+constexpr std::size_t storms_of_protocol = 48;
+constexpr std::size_t storms_of_others = 8;
 
 using conditions::acquire_timeouts;
 using conditions::contention;
@@ -83,15 +90,6 @@ const Condition* other_fault_in(const Trial& trial) {
   return other == trial.fault_conditions.end() ? nullptr : &*other;
 }
 
-/// Whether a plugin's lock uses none of the built-in servers.
-bool has_own_servers(const Backend& lock) {
-  return std::ranges::none_of(all_backends(), [&](const Backend& other) {
-    Scenario of_other;
-    of_other.lock = other.name;
-    return other.product == lock.product && !needs_plug_in(of_other);
-  });
-}
-
 class ModelPlan final : public Plan {
  public:
   ModelPlan(const DrawOptions& options, const FaultSelection& selection)
@@ -133,7 +131,8 @@ class ModelPlan final : public Plan {
       for (const Injection& injection : injections_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
-      if (has_datagrams_ || has_own_servers(backend_)) add_storms(trials);
+      if (round_ == 1) prepare_storms();
+      if (has_own_protocol()) add_single_hazards(trials);
       if (round_ == 1) {
         const std::vector<Trial> alone = trials_without_other_faults(trials);
         add_matrix_runs(trials);
@@ -150,11 +149,17 @@ class ModelPlan final : public Plan {
         return !is_possible;
       });
     }
+    // A quick test of a lock on built-in servers ends before its first storm.
+    if (!adversary_.is_empty() && (has_own_protocol() || round_ > required_rounds))
+      std::ranges::move(adversary_.next_round(), std::back_inserter(trials));
     return trials;
   }
 
-  void learn(const Trial&, const Outcome& outcome) override {
+  void learn(const Trial& trial, const Outcome& outcome) override {
+    if (trial.is_storm()) return adversary_.learn(trial, outcome);
     events_of_probes_ += outcome.stats.events;
+    holds_of_probes_ += std::ssize(outcome.record.beliefs);
+    length_of_probes_ += outcome.stats.simulated;
     has_datagrams_ |= outcome.record.datagrams != nullptr;
     const auto ends = std::ranges::count(outcome.record.beliefs, BeliefEnd::deadline, &Belief::end);
     // A timer may end a session's hold, but it does not fire while its process is paused.
@@ -215,6 +220,8 @@ class ModelPlan final : public Plan {
   }
 
   LockType type() const override { return type_; }
+  SearchNovelty storms() const override { return adversary_.novelty_of_storms(); }
+  const StormSource* storm_source() const override { return storms_.get(); }
 
   bool is_complete() const override { return round_ >= required_rounds; }
 
@@ -268,45 +275,69 @@ class ModelPlan final : public Plan {
     return all;
   }
 
-  /// Each round also has the faults of datagrams alone, so that each counts as tested.
-  void add_storms(std::vector<Trial>& trials) {
-    constexpr std::int64_t leases_per_storm = 24;
+  bool has_own_protocol() const { return has_datagrams_ || has_own_servers(backend_); }
+
+  void prepare_storms() {
     const NodeNames names = node_names(options_.base);
-    const StormTarget target{.clients = names.clients,
-                             .servers = names.servers,
-                             .lease = type_.lease,
-                             .has_datagrams = has_datagrams_,
-                             .has_connections = !has_datagrams_};
-    const auto add = [&](const auto& add_faults) {
-      RunShape shape = usual_;
-      shape.lease = type_.lease;
-      Trial trial = make({{conditions::storm, aim::calm}}, shape);
-      Scenario& scenario = trial.scenario;
-      if (!is_given("duration")) scenario.duration = leases_per_storm * type_.lease;
-      if (!is_given("operations"))
-        aim::put_if_there(scenario.workload_settings, "operations", std::int64_t{0});
-      scenario.clients = options_.base.clients;
-      trial.conditions.clear();
-      add_faults(trial, Random(scenario.seed, "storm"));
-      if (trial.conditions.empty()) return;
-      trial.conditions = with_assumptions(std::move(trial.conditions));
-      trial.conditions.push_back(conditions::storm);
-      trials.push_back(with_implied_conditions(std::move(trial)));
+    target_ = {.lock = options_.base.lock,
+               .clients = names.clients,
+               .servers = names.servers,
+               .lease = type_.lease,
+               .episode = leases_per_episode * type_.lease,
+               .has_datagrams = has_datagrams_,
+               .has_connections = !has_datagrams_ && !names.servers.empty()};
+    const Duration turn = length_of_probes_ / std::max<std::int64_t>(holds_of_probes_, 1);
+    for (const char* step : {"granted", "read", "checked", "wrote", "releasing"}) {
+      if (!has_own_protocol()) target_.steps.push_back({step, turn});
+    }
+    if (Storm(target_, selection_, {}).is_empty()) return;
+    const auto make_storm = [this](std::uint64_t seed, const auto& add_faults) {
+      Trial trial = storm_with(seed, add_faults);
+      trial.reports_risks = has_own_protocol();
+      return trial;
     };
-    const auto storm_of = [&](auto... only) {
-      return [&, only...](Trial& trial, Random random) {
-        Storm(target, selection_, random.fork(1), only...)
-            .add_to(trial, 0s, trial.scenario.duration, random);
-      };
+    storms_ = std::make_shared<StormSource>(target_, selection_, options_.base.seed, make_storm);
+    // A narrower test must make no run that the whole test lacks, unless it needs the storms.
+    if (!selection_.is_all && !has_own_protocol()) return;
+    adversary_.add(storms_, {.round_size = has_own_protocol() ? storms_of_protocol : storms_of_others,
+                             .rounds = std::numeric_limits<std::size_t>::max()});
+  }
+
+  Trial storm_with(std::uint64_t seed, const std::function<void(Trial&)>& add_faults) const {
+    RunShape shape = usual_;
+    shape.lease = type_.lease;
+    Trial trial = make({{conditions::storm, aim::calm}}, shape, seed);
+    Scenario& scenario = trial.scenario;
+    if (!is_given("operations"))
+      aim::put_if_there(scenario.workload_settings, "operations", std::int64_t{0});
+    scenario.clients = options_.base.clients;
+    scenario.duration = target_.episode * std::int64_t{episodes_per_storm};
+    trial.conditions.clear();
+    add_faults(trial);
+    if (is_given("duration")) scenario.duration = options_.base.duration;
+    trial.conditions = with_assumptions(std::move(trial.conditions));
+    trial.conditions.push_back(conditions::storm);
+    return with_implied_conditions(std::move(trial));
+  }
+
+  /// Each round has these faults alone too, so that each counts as tested.
+  void add_single_hazards(std::vector<Trial>& trials) {
+    const auto add = [&](const std::function<void(Trial&)>& add_faults) {
+      Trial trial = storm_with(seed_++, add_faults);
+      if (!trial.scenario.faults.empty()) trials.push_back(std::move(trial));
     };
     for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
-      add(storm_of(Hazard::duplicates));
-      add(storm_of(Hazard::reordering));
-      add([&](Trial& trial, Random random) {
+      Random random(seed_, "storm");
+      for (const Hazard hazard : {Hazard::duplicates, Hazard::reordering}) {
+        add([&](Trial& trial) {
+          Storm(target_, selection_, random.fork(1), hazard)
+              .add_to(trial, 0s, trial.scenario.duration, random);
+        });
+      }
+      add([&](Trial& trial) {
         const Duration at = random.between(type_.lease, trial.scenario.duration / 2);
-        add_blackout(trial, target, selection_, target.trigger_at(at), type_.lease / 10);
+        add_blackout(trial, target_, selection_, target_.trigger_at(at), type_.lease / 10);
       });
-      for (int mixed = 0; mixed < 4; ++mixed) add(storm_of());
     }
   }
 
@@ -471,6 +502,11 @@ class ModelPlan final : public Plan {
   const FaultSelection selection_;
   std::uint64_t round_ = 0;
   std::uint64_t events_of_probes_ = 0;
+  std::int64_t holds_of_probes_ = 0;
+  Duration length_of_probes_{};
+  StormTarget target_;
+  std::shared_ptr<StormSource> storms_;
+  Adversary adversary_{seed_};
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
   std::set<std::string> unselected_pairs_;    // of faults that are never tried alone
   bool has_datagrams_ = false;

@@ -19,6 +19,8 @@ constexpr std::uint64_t model_events_per_second = 300'000;
 
 constexpr const char* unreached_code = "code that these runs did not reach";
 
+class StormSource;
+
 struct SearchNovelty {
   std::uint64_t runs = 0;
   std::uint64_t last_new_run = 0;  // the last one that showed new behavior, counted from 1
@@ -53,9 +55,11 @@ class Plan {
 
   /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.
   virtual bool is_complete() const = 0;
-  /// Whether a complete plan still has its fixed share of the guided search to come.
+  /// Whether a complete plan still has its fixed share of the adversary to come.
   virtual bool has_search_left(bool /*is_quick*/) const { return false; }
   virtual SearchNovelty storms() const { return {}; }
+  /// Null until the plan is complete, and if it has no storms.
+  virtual const StormSource* storm_source() const { return nullptr; }
 
   /// Whether a model's rounds so far use up this budget. The selection of faults has no part in it,
   /// so a narrower test makes no run that the whole test lacks.

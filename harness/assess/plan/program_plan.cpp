@@ -15,7 +15,6 @@
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/cluster_trials.hpp"
 #include "harness/assess/plan/fault_pairs.hpp"
-#include "harness/assess/plan/guided_search.hpp"
 #include "harness/assess/plan/lease_probe.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
@@ -38,11 +37,9 @@ constexpr std::int64_t most_clients_of_semaphore = 18;
 /// A cluster may fail to start with only some offsets between its servers.
 constexpr int most_starts_of_cluster = 3;
 constexpr std::uint64_t seeds_per_pass = 100;
-/// The guided search has two rounds, each with one run for this many of the plan.
-constexpr std::size_t planned_runs_per_guided_run = 16;
-constexpr int guided_rounds = 2;
-/// A quick test has only one round.
-constexpr std::size_t storms_per_round = 4;
+/// The adversary has two rounds of aimed faults, each with one run for this many of the plan.
+constexpr std::size_t planned_runs_per_aimed_run = 16;
+constexpr std::size_t aimed_rounds = 2;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
 
@@ -106,7 +103,11 @@ class ProgramPlan final : public Plan {
   }
 
   std::vector<Trial> next_round() override {
-    if (storms_ || (guided_ && (has_search_left(false) || is_cluster_))) return guided_round();
+    const bool stays_with_adversary = is_cluster_ || (storms_ && storms_->has_protocol());
+    if (has_search_left(false) || (stays_with_adversary && !adversary_.is_empty())) {
+      stage_ = Stage::adversary;
+      return adversary_.next_round();
+    }
     if (stage_ >= Stage::faults || (stage_ == Stage::observation && !observed_)) {
       const int most_starts = is_cluster_ ? most_starts_of_cluster : has_spun_ ? 2 : 1;
       // A seed without a usable run must not end the runs that the user has asked for.
@@ -140,8 +141,8 @@ class ProgramPlan final : public Plan {
     return faults();
   }
 
-  void learn(const Trial&, const Outcome& outcome) override {
-    if (stage_ == Stage::guided) return running_->learn(outcome);
+  void learn(const Trial& trial, const Outcome& outcome) override {
+    if (stage_ == Stage::adversary) return adversary_.learn(trial, outcome);
     if (stage_ == Stage::lease) return learn_lease(outcome);
     if (stage_ == Stage::faults) return;
     if (stage_ == Stage::rival_loads) return observe_rival_loads(outcome, *observed_, rivals_);
@@ -202,10 +203,11 @@ class ProgramPlan final : public Plan {
   }
 
   bool is_complete() const override { return is_complete_; }
-  bool has_search_left(bool is_quick) const override {
-    return guided_rounds_left_ > 0 || storm_rounds_left_ > (is_quick ? storm_rounds_ - 1 : 0);
+  bool has_search_left(bool is_quick) const override { return adversary_.has_share_left(is_quick); }
+  SearchNovelty storms() const override { return adversary_.novelty_of_storms(); }
+  const StormSource* storm_source() const override {
+    return storms_ ? storms_->source().get() : nullptr;
   }
-  SearchNovelty storms() const override { return storms_ ? storms_->novelty() : SearchNovelty(); }
   const Outcome* fault_free_run() const override { return first_observed_.get(); }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
@@ -232,6 +234,7 @@ class ProgramPlan final : public Plan {
       names.emplace_back("leaked permits (counting them would break the invariants)");
     if (observed_ && observed_->scenario.programs.turns == LockTurns::once)
       names.emplace_back("a stuck lock, and a second run of the job (turns=once)");
+    if (storms_ && !storms_->left_out().empty()) names.push_back(storms_->left_out());
     if (!rivals_.empty()) names.emplace_back("faults while loads with unrelated data are busy too");
     constexpr int most_named_keys = 3;
     for (int count = 0; const auto& [key, is_lock] : is_lock_) {
@@ -247,7 +250,7 @@ class ProgramPlan final : public Plan {
   }
 
  private:
-  enum class Stage : std::uint8_t { observation, serial_run, rival_loads, lease, faults, guided };
+  enum class Stage : std::uint8_t { observation, serial_run, rival_loads, lease, faults, adversary };
 
   bool is_given(std::string_view name) const {
     return std::ranges::count(options_.given, name) > 0;
@@ -308,40 +311,23 @@ class ProgramPlan final : public Plan {
     if (supplies_rivals_) scenario.programs.rival_interval = rival_interval_for(profile_.type);
   }
 
-  std::vector<Trial> guided_round() {
-    stage_ = Stage::guided;
-    if (!has_search_left(false)) {
-      running_ = !storms_ || (guided_ && running_ == storms_.get()) ? guided_.get() : storms_.get();
-      return running_->next_round();
+  void prepare_adversary(const ClusterTrials& of_cluster, std::size_t planned_runs) {
+    adversary_ = Adversary(observed_->scenario.seed);
+    adversary_.observe(*observed_);
+    const Adversary::Share of_storms = storms_->share();
+    const std::size_t rounds = selection_.is_all ? aimed_rounds : 0;
+    const Adversary::Share aimed{
+        std::max<std::size_t>(planned_runs / planned_runs_per_aimed_run, 2), rounds, rounds};
+    if (!storms_->lacks_leader() || of_storms.rounds == 0) {
+      if (!of_cluster.recipes().empty()) {
+        adversary_.add(std::make_shared<ClusterTrials>(of_cluster), aimed);
+      } else if (auto pairs = std::make_shared<FaultPairs>(observations_.front(), profile_);
+                 profile_.type.is_program && !is_cluster_ && !pairs->is_empty()) {
+        adversary_.add(std::move(pairs), aimed);
+      }
     }
-    const bool is_storm = guided_rounds_left_ == 0;
-    running_ = is_storm ? storms_.get() : guided_.get();
-    --(is_storm ? storm_rounds_left_ : guided_rounds_left_);
-    std::vector<Trial> round =
-        running_->next_round(is_storm ? storms_per_round : guided_round_size_);
-    for (Trial& trial : round) trial.is_optional = true;
-    return round;
-  }
-
-  void prepare_search(const ClusterTrials& of_cluster, const ProtocolTrials& of_protocol,
-                      std::size_t planned_runs) {
-    if (of_protocol.has_storms()) {
-      storms_ =
-          std::make_unique<GuidedSearch>(std::make_unique<ProtocolTrials>(of_protocol), *observed_);
-      storm_rounds_ = static_cast<int>(of_protocol.storms_per_test() / storms_per_round);
-      storm_rounds_left_ = storm_rounds_;
-      if (of_protocol.lacks_leader()) return;
-    }
-    std::unique_ptr<ScheduleSource> source;
-    if (!of_cluster.recipes().empty()) {
-      source = std::make_unique<ClusterTrials>(of_cluster);
-    } else if (auto pairs = std::make_unique<FaultPairs>(observations_.front(), profile_);
-               profile_.type.is_program && !is_cluster_ && !pairs->is_empty()) {
-      source = std::move(pairs);
-    }
-    guided_ = source ? std::make_unique<GuidedSearch>(std::move(source), *observed_) : nullptr;
-    guided_rounds_left_ = guided_ && selection_.is_all ? guided_rounds : 0;
-    guided_round_size_ = std::max<std::size_t>(planned_runs / planned_runs_per_guided_run, 2);
+    if (of_storms.rounds > 0 && (selection_.is_all || storms_->has_protocol()))
+      adversary_.add(storms_->source(), of_storms);
   }
 
   std::vector<Trial> role_trials() const {
@@ -481,8 +467,8 @@ class ProgramPlan final : public Plan {
     std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     lists.push_back(role_trials());
-    const ProtocolTrials of_protocol(*observed_, profile_, selection_);
-    lists.push_back(of_protocol.of_one_pass());
+    lists.push_back(
+        protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_), selection_));
     std::vector<Trial> trials = other_timings();
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
@@ -497,9 +483,8 @@ class ProgramPlan final : public Plan {
       return !one.is_probe && !one.is_optional && selection_.has(one.conditions.front());
     });
     if (first != trials.end()) first->skipped_attempts = skipped;
-    // The guided runs have all loads, so each costs as much as one run of every set.
-    prepare_search(of_cluster, of_protocol,
-                   trials.size() / std::max<std::size_t>(rivals_.size(), 1));
+    // The adversary's runs have all loads, so each costs as much as one run of every set.
+    prepare_adversary(of_cluster, trials.size() / std::max<std::size_t>(rivals_.size(), 1));
     planned_ += trials.size() + observations_.size();
     return trials;
   }
@@ -512,13 +497,8 @@ class ProgramPlan final : public Plan {
   std::shared_ptr<const Outcome> first_observed_;  // of all passes
   std::shared_ptr<Outcome> crowded_;               // the second one of this pass
   LockType given_type_;
-  std::unique_ptr<GuidedSearch> guided_;
-  std::size_t guided_round_size_ = 0;
-  int guided_rounds_left_ = 0;
-  std::unique_ptr<GuidedSearch> storms_;
-  int storm_rounds_ = 1;
-  int storm_rounds_left_ = 0;
-  GuidedSearch* running_ = nullptr;  // the one of those two that has made the last round
+  std::optional<ProgramStorms> storms_;
+  Adversary adversary_{0};
   bool has_decided_on_rivals_ = false;
   bool supplies_rivals_ = false;
   bool lacks_turns_ = false;  // without them

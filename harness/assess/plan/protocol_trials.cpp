@@ -5,31 +5,30 @@
 #include <map>
 
 #include "core/datagram_log.hpp"
-#include "harness/run.hpp"
 
 namespace lockstep::assess {
 namespace {
 
-constexpr std::size_t episodes_per_storm = 3;
-constexpr std::size_t most_nodes_of_fault = 16;
-/// That is about five seconds of CPU time.
-constexpr std::uint64_t most_events_per_storm = 50'000;
-
 struct MessageFault {
-  const char* kind;
+  FaultKindId kind;
   Condition condition;
+  std::uint64_t one_in = 2;  // of the messages, so that the lock still makes progress
 };
 
-constexpr MessageFault message_faults[] = {{"duplicate-message", conditions::duplicates},
-                                           {"lose-message", conditions::lost_packets},
-                                           {"delay-message", conditions::reordering}};
+constexpr MessageFault faults_of_datagrams[] = {
+    {FaultKindId::duplicate_message, conditions::duplicates},
+    {FaultKindId::lose_message, conditions::lost_packets},
+    {FaultKindId::delay_message, conditions::reordering}};
+constexpr MessageFault faults_of_streams[] = {
+    {FaultKindId::lose_message, conditions::connection_reset, 4},
+    {FaultKindId::delay_message, conditions::message_delay.with(Stress::delay)}};
 
-using Link = std::pair<std::string, std::string>;
+/// How often a kind of message was sent on each link.
+using Counts = std::map<std::pair<std::string, std::string>, std::uint32_t>;
 
-/// How often each kind of message was sent on each link.
-std::map<std::string, std::map<Link, std::uint32_t>> counts_by_kind(const DatagramLog& log) {
-  std::map<std::string, std::map<Link, std::uint32_t>> counts;
-  for (const SentDatagram& one : log.sent) {
+std::map<std::string, Counts> counts_by_kind(const std::vector<SentDatagram>& messages) {
+  std::map<std::string, Counts> counts;
+  for (const SentDatagram& one : messages) {
     if (one.from != one.to) counts[one.kind][{one.from, one.to}] = one.occurrence;
   }
   return counts;
@@ -39,155 +38,108 @@ Duration whole_seconds(Duration length) {
   return std::chrono::ceil<std::chrono::seconds>(length);
 }
 
-}  // namespace
+class ProtocolTrials {
+ public:
+  ProtocolTrials(const Scenario& base, const ProgramStorms& storms, const FaultSelection& selection)
+      : base_(base), storms_(storms), target_(storms.target()), selection_(selection) {}
 
-ProtocolTrials::ProtocolTrials(const Outcome& observed, const Profile& profile,
-                               FaultSelection selection)
-    : base_(observed.scenario),
-      selection_(std::move(selection)),
-      datagrams_(observed.record.datagrams) {
-  const Record& record = observed.record;
-  const bool has_protocol = !record.cluster.groups.empty() || !profile.peers.empty();
-  if (!has_protocol || !profile.reports_holds) return;
-  lacks_leader_ = record.leaders.empty() &&
-                  std::ranges::none_of(record.cluster.groups, &ServerGroup::has_leader_pattern);
-  for (const ServerGroup& group : record.cluster.groups)
-    target_.servers.insert(target_.servers.end(), group.nodes.begin(), group.nodes.end());
-  target_.clients = node_names(base_).clients;
-  std::erase_if(target_.clients, [&](const auto& one) { return record.cluster.group_of(one); });
-  target_.waits_for_cluster = !record.cluster.groups.empty();
-  target_.has_datagrams = datagrams_ != nullptr;
-  target_.has_connections = std::ranges::any_of(
-      record.events->connections, [](const auto& one) { return one.server != "resource"; });
-  first_hold_ = std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at, 0s);
-  observed_length_ = std::max<Duration>(record.ended_at - record.cluster.ready_at, 1s);
-  const Duration turn = (observed_length_ - first_hold_) / std::ssize(record.beliefs);
-  target_.lease = profile.type.lease_is_known && !profile.awaits_restart
-                      ? std::min<Duration>(profile.type.lease, 1min)
-                      : std::clamp<Duration>(2 * turn, 1s, 10s);
-  // One holder may keep the lock for a whole run.
-  episode_ = whole_seconds(std::clamp(12 * turn, 4 * target_.lease, 10 * target_.lease));
-  events_per_storm_ = observed.stats.events * episodes_per_storm *
-                      static_cast<std::uint64_t>(episode_ / 1s) /
-                      static_cast<std::uint64_t>(observed_length_ / 1s);
-}
-
-bool ProtocolTrials::has_storms() const {
-  return (lacks_leader_ || events_per_storm_ <= most_events_per_storm) &&
-         target_.nodes().size() <= most_nodes_of_fault &&
-         !Storm(target_, selection_, {}).is_empty();
-}
-
-std::size_t ProtocolTrials::storms_per_test() const {
-  constexpr std::uint64_t fewest = 16;
-  constexpr std::uint64_t most = 96;
-  const std::uint64_t affordable =
-      fewest * most_events_per_storm / std::max<std::uint64_t>(events_per_storm_, 1);
-  return std::clamp(affordable, fewest, most);
-}
-
-std::vector<Trial> ProtocolTrials::of_one_pass() const {
-  if (episode_ == 0s) return {};
-  std::vector<Trial> trials = trials_of_messages();
-  if (Trial blackouts = trial_of_blackouts(); !blackouts.scenario.faults.empty())
-    trials.insert(trials.begin(), std::move(blackouts));
-  if (Trial outages = trial_of_outages_in_holds(); !outages.scenario.faults.empty())
-    trials.push_back(std::move(outages));
-  return trials;
-}
-
-/// Each trial hits every second or so message of one kind, so that the lock still makes progress.
-std::vector<Trial> ProtocolTrials::trials_of_messages() const {
-  constexpr std::int64_t most_messages_per_link = 24;
-  // A message is held until its sender's next attempt, its next hold, or the end of a lease.
-  const std::array<Duration, 4> delays{1ms, target_.lease / 6, target_.lease * 2 / 3,
-                                       target_.lease * 6 / 5};
-  std::vector<Trial> trials;
-  if (!datagrams_) return trials;
-  Random random(base_.seed, "message faults");
-  const Duration length = whole_seconds(first_hold_ + episode_ * 2 / 3);
-  for (const auto& [fault_kind, condition] : message_faults) {
-    for (const auto& [kind, links] : counts_by_kind(*datagrams_)) {
-      Trial trial{.scenario = base_, .conditions = {condition}};
-      trial.scenario.duration = std::max(length, whole_seconds(observed_length_));
-      for (const auto& [link, count] : links) {
-        const std::int64_t expected = count * (trial.scenario.duration / observed_length_ + 1);
-        for (std::int64_t n = 1; n <= std::min(expected, 2 * most_messages_per_link); ++n) {
-          // The run repeats the observed one until its first fault, so at least that one hits.
-          if (!trial.scenario.faults.empty() && random.below(2) == 0) continue;
-          const std::size_t shortest = condition.id == FaultId::duplicate ? 0 : 1;
-          const Duration delay =
-              random.below(2) == 0 ? delays[shortest] : delays[1 + random.below(delays.size() - 1)];
-          trial.scenario.faults.push_back(
-              {.kind = fault_kind,
-               .targets = {link.first, link.second},
-               .when = {.step = std::string(message_step),
-                        .occurrence = static_cast<std::uint32_t>(n)},
-               .amount = condition.id == FaultId::packet_loss ? 0 : delay.count(),
-               .detail = kind});
-        }
+  /// If there are more kinds than `most_trials`, a trial hits several.
+  void add_messages(const std::vector<SentDatagram>& messages, const MessageFault& fault,
+                    std::size_t most_trials) {
+    const std::size_t first = trials.size();
+    for (std::size_t i = 0; const auto& [kind, counts] : counts_by_kind(messages)) {
+      if (i < most_trials) {
+        trials.push_back({.scenario = base_, .conditions = {fault.condition}});
+        trials.back().scenario.duration = whole_seconds(
+            std::max(storms_.first_hold() + target_.episode * 2 / 3, storms_.observed_length()));
       }
-      trials.push_back(std::move(trial));
+      hit_messages(trials[first + i++ % most_trials].scenario, fault, kind, counts);
     }
   }
-  return trials;
-}
 
-/// The first one comes after a few holds, so that the nodes have something to forget.
-Trial ProtocolTrials::trial_of_blackouts() const {
-  Trial trial{.scenario = base_, .conditions = {conditions::blackout}};
-  if (!has_storms() || target_.servers.empty() || target_.clients.empty()) return trial;
-  const Duration gap = std::max(episode_ / 3, 3 * target_.lease);
-  add_blackout(trial, target_, selection_, target_.trigger_at(first_hold_ + gap), 100ms);
-  add_blackout(trial, target_, selection_, target_.trigger_at(first_hold_ + 2 * gap),
-               whole_seconds(target_.lease * 6 / 5));
-  trial.scenario.duration = whole_seconds(first_hold_ + 3 * gap + target_.lease);
-  return trial;
-}
-
-/// The servers must remember a holder that outlives them. Its pause gives a rival time to ask.
-Trial ProtocolTrials::trial_of_outages_in_holds() const {
-  Trial trial{.scenario = base_, .conditions = {conditions::blackout}};
-  if (!has_storms() || !lacks_leader_ || target_.servers.empty() || target_.clients.empty())
-    return trial;
-  StormTarget servers = target_;
-  servers.clients.clear();
-  for (const std::uint32_t hold : {1U, 3U}) {
-    const Trigger at_grant{.step = "granted", .occurrence = hold};
-    add_blackout(trial, servers, selection_, at_grant, 50ms);
-    if (trial.scenario.faults.empty() || !selection_.has(conditions::short_pause)) continue;
-    const auto length = std::chrono::floor<std::chrono::milliseconds>(target_.lease / 2);
-    trial.scenario.faults.push_back({"pause", {"self"}, at_grant, length});
-    trial.fault_conditions.push_back(conditions::short_pause);
+  /// The first one comes after a few holds, so that the nodes have something to forget.
+  void add_blackouts() {
+    Trial trial{.scenario = base_, .conditions = {conditions::blackout}};
+    const Duration first_hold = storms_.first_hold();
+    const Duration gap = std::max(target_.episode / 3, 3 * target_.lease);
+    add_blackout(trial, target_, selection_, target_.trigger_at(first_hold + gap), 100ms);
+    add_blackout(trial, target_, selection_, target_.trigger_at(first_hold + 2 * gap),
+                 whole_seconds(target_.lease * 6 / 5));
+    trial.scenario.duration = whole_seconds(first_hold + 3 * gap + target_.lease);
+    if (!trial.scenario.faults.empty()) trials.push_back(std::move(trial));
   }
-  trial.scenario.duration = whole_seconds(first_hold_ + episode_);
-  return trial;
-}
 
-Schedule::Episode ProtocolTrials::draw_episode(Random& random) const {
-  return {.seed = random.next()};
-}
-
-/// The schedule's seed decides the hazards, so a variation of a storm keeps them.
-Schedule ProtocolTrials::draw_schedule(Random& random) const {
-  constexpr std::uint64_t seeds = 1'000'000;
-  Schedule schedule{base_.seed + random.below(seeds)};
-  while (schedule.episodes.size() < episodes_per_storm)
-    schedule.episodes.push_back(draw_episode(random));
-  return schedule;
-}
-
-Trial ProtocolTrials::trial_of(const Schedule& schedule) const {
-  Trial trial{.scenario = base_, .conditions = {conditions::storm}};
-  trial.scenario.seed = schedule.seed;
-  const Storm storm(target_, selection_, Random(schedule.seed, "hazards"));
-  Duration from{};
-  for (const Schedule::Episode& episode : schedule.episodes) {
-    storm.add_to(trial, from, from + episode_, Random(episode.seed, "episode"));
-    from += episode_;
+  /// The servers must remember a holder that outlives them. Its pause gives a rival time to ask.
+  void add_outages_in_holds() {
+    Trial trial{.scenario = base_, .conditions = {conditions::blackout}};
+    StormTarget servers = target_;
+    servers.clients.clear();
+    for (const std::uint32_t hold : {1U, 3U}) {
+      const Trigger at_grant{.step = "granted", .occurrence = hold};
+      add_blackout(trial, servers, selection_, at_grant, 50ms);
+      if (trial.scenario.faults.empty() || !selection_.has(conditions::short_pause)) continue;
+      const auto length = std::chrono::floor<std::chrono::milliseconds>(target_.lease / 2);
+      trial.scenario.faults.push_back({"pause", {"self"}, at_grant, length});
+      trial.fault_conditions.push_back(conditions::short_pause);
+    }
+    trial.scenario.duration = whole_seconds(storms_.first_hold() + target_.episode);
+    if (!trial.scenario.faults.empty()) trials.push_back(std::move(trial));
   }
-  trial.scenario.duration = from;
-  return trial;
+
+  std::vector<Trial> trials;
+
+ private:
+  void hit_messages(Scenario& scenario, const MessageFault& fault, const std::string& kind,
+                    const Counts& counts) {
+    constexpr std::int64_t most_messages_per_link = 48;
+    // A message is held until its sender's next attempt, its next hold, or the end of a lease.
+    const std::array<Duration, 4> delays{1ms, target_.lease / 6, target_.lease * 2 / 3,
+                                         target_.lease * 6 / 5};
+    for (const auto& [link, count] : counts) {
+      const std::int64_t expected = count * (scenario.duration / storms_.observed_length() + 1);
+      for (std::int64_t n = 1; n <= std::min(expected, most_messages_per_link); ++n) {
+        // The run repeats the observed one until its first fault, so at least that one hits.
+        if (!scenario.faults.empty() && random_.below(fault.one_in) != fault.one_in - 1) continue;
+        const std::size_t shortest = fault.kind == FaultKindId::duplicate_message ? 0 : 1;
+        const Duration delay =
+            random_.below(2) == 0 ? delays[shortest] : delays[1 + random_.below(delays.size() - 1)];
+        scenario.faults.push_back({.kind = std::string(name_of(fault.kind)),
+                                   .targets = {link.first, link.second},
+                                   .when = {.step = std::string(message_step),
+                                            .occurrence = static_cast<std::uint32_t>(n)},
+                                   .amount = fault.kind == FaultKindId::lose_message ? 0 : delay.count(),
+                                   .detail = kind});
+      }
+    }
+  }
+
+  const Scenario& base_;
+  const ProgramStorms& storms_;
+  const StormTarget& target_;
+  const FaultSelection& selection_;
+  Random random_{base_.seed, "message faults"};
+};
+
+}  // namespace
+
+std::vector<Trial> protocol_trials(const Outcome& observed, const ProgramStorms& storms,
+                                   const FaultSelection& selection) {
+  if (!storms.has_protocol()) return {};
+  ProtocolTrials made(observed.scenario, storms, selection);
+  const StormTarget& target = storms.target();
+  const bool is_fast = storms.share().rounds > 0;
+  const bool has_blackouts = is_fast && !target.servers.empty() && !target.clients.empty();
+  if (has_blackouts) made.add_blackouts();
+  if (const auto& log = observed.record.datagrams) {
+    for (const MessageFault& fault : faults_of_datagrams)
+      made.add_messages(log->sent, fault, most_kinds_of_message + 1);
+    // The kinds of a binary stream may only be the lengths of its messages.
+    constexpr std::size_t most_trials_of_streams = 6;
+    for (const MessageFault& fault : faults_of_streams)
+      made.add_messages(log->streamed, fault, is_fast ? most_trials_of_streams : 1);
+  }
+  if (has_blackouts && storms.lacks_leader()) made.add_outages_in_holds();
+  return std::move(made.trials);
 }
 
 }  // namespace lockstep::assess

@@ -1,5 +1,5 @@
 #pragma once
-// What the guided search varies, and the interface that turns it into a run.
+// What the adversary varies, and the interface that turns it into a run.
 
 #include <cstdint>
 #include <vector>
@@ -12,7 +12,7 @@ namespace lockstep::assess {
 /// The seed and the faults of a run. A run repeats exactly until the first episode that differs.
 struct Schedule {
   struct Episode {
-    const ClusterRecipe* recipe = nullptr;  // null for faults at points
+    const ClusterRecipe* recipe = nullptr;  // only for the faults of a cluster
     EpisodeStart start = EpisodeStart::after_recovery;
     std::uint64_t seed = 0;  // for its targets, times and amounts
   };

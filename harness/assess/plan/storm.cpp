@@ -4,9 +4,12 @@
 #include <array>
 
 #include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep::assess {
 namespace {
+
+constexpr std::size_t most_targets_of_fault = 16;
 
 struct HazardType {
   Hazard hazard;
@@ -44,6 +47,12 @@ Duration share_of_lease(const StormTarget& target, std::int64_t percent) {
 
 void add_fault(Trial& trial, Fault fault, const Condition& condition) {
   if (fault.targets.empty()) return;
+  if (fault.targets.size() > most_targets_of_fault) {
+    Fault rest = fault;
+    rest.targets.erase(rest.targets.begin(), rest.targets.begin() + most_targets_of_fault);
+    fault.targets.resize(most_targets_of_fault);
+    add_fault(trial, std::move(rest), condition);
+  }
   trial.scenario.faults.push_back(std::move(fault));
   trial.fault_conditions.push_back(condition);
   const auto covers_it = [&](const Condition& one) { return one.covers(condition); };
@@ -54,6 +63,15 @@ std::vector<std::string> common_nodes(std::vector<std::string> nodes,
                                       const std::vector<std::string>& others) {
   std::erase_if(nodes,
                 [&](const std::string& one) { return std::ranges::count(others, one) == 0; });
+  return nodes;
+}
+
+/// One fault disturbs the links between them, so a large group gets another part in each storm.
+std::vector<std::string> linked_nodes(const StormTarget& target, Random random) {
+  std::vector<std::string> nodes = target.nodes();
+  nodes.insert(nodes.end(), target.steady_servers.begin(), target.steady_servers.end());
+  while (nodes.size() > most_targets_of_fault)
+    nodes.erase(nodes.begin() + random.between(1, std::ssize(nodes) - 1));
   return nodes;
 }
 
@@ -72,7 +90,15 @@ Trigger StormTarget::trigger_at(Duration offset) const {
 }
 
 Storm::Storm(const StormTarget& target, const FaultSelection& selection, Random random)
-    : target_(target), selection_(selection) {
+    : target_(target),
+      selection_(selection),
+      linked_(linked_nodes(target, random.fork(1))),
+      is_mild_(!target.steps.empty() && random.fork(2).below(2) == 0) {
+  // Only frequent events coincide, and only rare ones let a slow protocol recover in between.
+  constexpr std::array percents_of_lease{400, 150, 400, 50, 25};
+  const std::size_t paces = names_real_programs(target.lock) ? 3 : percents_of_lease.size();
+  const int percent = percents_of_lease.at(random.fork(3).below(paces));
+  longest_gap_ = share_of_lease(target, is_mild_ ? 100 : percent);
   std::vector<Hazard> possible;
   for (const HazardType& type : hazard_types) {
     if (is_possible(type.hazard)) possible.push_back(type.hazard);
@@ -88,7 +114,7 @@ Storm::Storm(const StormTarget& target, const FaultSelection& selection, Random 
 }
 
 Storm::Storm(const StormTarget& target, const FaultSelection& selection, Random random, Hazard only)
-    : target_(target), selection_(selection) {
+    : target_(target), selection_(selection), linked_(linked_nodes(target, random.fork(1))) {
   if (is_possible(only)) add_hazard(only, random);
 }
 
@@ -109,7 +135,14 @@ std::vector<std::string> Storm::allowed(std::vector<std::string> nodes,
 bool Storm::is_possible(Hazard hazard) const {
   const HazardType& type = type_of(hazard);
   const bool needs_datagrams = hazard == Hazard::duplicates || hazard == Hazard::reordering;
-  if (target_.nodes().size() < 2 || (needs_datagrams && !target_.has_datagrams)) return false;
+  if (linked_.size() < 2 || (needs_datagrams && !target_.has_datagrams) ||
+      !harmless_to(target_.lock, type.kind).empty())
+    return false;
+  // Clients that share only files have no links.
+  const bool has_links = target_.has_datagrams || target_.has_connections;
+  if (hazard <= Hazard::partitions && !has_links) return false;
+  // A client loses nothing more with its power than with its process.
+  if (hazard == Hazard::power_losses && !target_.steady_servers.empty()) return false;
   const bool hits_clients = !allowed(target_.clients, type.at_client).empty();
   if (hazard == Hazard::resets) return hits_clients && target_.has_connections;
   return hits_clients || !allowed(target_.servers, type.at_server).empty();
@@ -122,23 +155,27 @@ void Storm::add_to(Trial& trial, Duration from, Duration to, Random random) cons
       events.push_back(hazard);
       continue;
     }
-    Fault noise = aim::fault_of(type_of(hazard).kind, target_.nodes(), to - from);
+    Fault noise = aim::fault_of(type_of(hazard).kind, linked_, to - from);
     noise.when = target_.trigger_at(from);
     noise.amount = random.between(share * 3 / 4, share * 5 / 4) / 1000 * 1000;
     add_fault(trial, std::move(noise), type_of(hazard).at_client);
   }
   if (reorder_by_ > 0s) trial.scenario.network.reorder_by = reorder_by_;
-  const auto gap = [&] { return random.between(0s, 4 * target_.lease); };
+  const auto gap = [&] { return random.between(0s, longest_gap_); };
   for (Duration at = from + gap() / 2; at < to && !events.empty(); at += gap())
     add_event(trial, random.pick(events), at, random);
 }
 
 void Storm::add_event(Trial& trial, Hazard hazard, Duration at, Random& random) const {
-  constexpr std::array percents_of_lease{3, 30, 120};
+  const std::array percents_of_lease = is_mild_ ? std::array{1, 3, 15} : std::array{3, 30, 120};
   const HazardType& type = type_of(hazard);
   Fault fault =
       aim::fault_of(type.kind, {}, share_of_lease(target_, random.pick(percents_of_lease)));
   fault.when = target_.trigger_at(at);
+  const bool can_wait_for_step =
+      hazard == Hazard::resets || hazard == Hazard::pauses || hazard == Hazard::crashes;
+  if (can_wait_for_step && !target_.steps.empty() && random.below(2) == 0)
+    return add_at_step(trial, hazard, std::move(fault), at, random);
   if (hazard >= Hazard::pauses) return add_outage(trial, hazard, std::move(fault), random);
   if (hazard == Hazard::resets) {
     fault.targets = {random.pick(target_.clients)};
@@ -146,8 +183,10 @@ void Storm::add_event(Trial& trial, Hazard hazard, Duration at, Random& random) 
     return add_fault(trial, std::move(fault), type.at_client);
   }
   // One node, and some of the others.
-  fault.targets = target_.nodes();
+  fault.targets = linked_;
   random.shuffle(fault.targets);
+  std::ranges::iter_swap(fault.targets.begin(),
+                         std::ranges::find_first_of(fault.targets, target_.nodes()));
   const bool is_client = std::ranges::count(target_.clients, fault.targets.front()) > 0;
   const Condition& condition = is_client ? type.at_client : type.at_server;
   const bool is_one_way = random.below(2) == 0;
@@ -159,8 +198,20 @@ void Storm::add_event(Trial& trial, Hazard hazard, Duration at, Random& random) 
     fault.detail = is_one_way ? "one-way" : "";
     fault.amount = fault.lasts.count();
   }
-  fault.lasts = share_of_lease(target_, random.between(30, 250));
+  fault.lasts = share_of_lease(target_, is_mild_ ? random.between(3, 15) : random.between(30, 250));
   if (selection_.has(condition)) add_fault(trial, std::move(fault), condition);
+}
+
+/// Faults slow the clients down, so fewer visits are expected than without them.
+void Storm::add_at_step(Trial& trial, Hazard hazard, Fault fault, Duration at,
+                        Random& random) const {
+  const StormTarget::Step& step = random.pick(target_.steps);
+  const std::int64_t visits = at / std::max<Duration>(step.period, 1ms);
+  fault.when = {.step = step.name,
+                .occurrence = static_cast<std::uint32_t>(1 + random.between(visits / 4, visits))};
+  if (hazard == Hazard::resets) fault.lasts = {};
+  fault.targets = allowed({"self"}, type_of(hazard).at_client);
+  add_fault(trial, std::move(fault), type_of(hazard).at_client);
 }
 
 /// Clients and servers get separate faults, because a lock may tolerate the outage of only one

@@ -15,9 +15,21 @@ namespace lockstep::assess {
 
 /// The nodes that take part in a lock's protocol, and its pace.
 struct StormTarget {
+  /// A point, or a step of a model's protocol.
+  struct Step {
+    std::string name;
+    Duration period{};  // between two visits
+  };
+
+  std::string lock{};  // Scenario::lock
   std::vector<std::string> clients{};
   std::vector<std::string> servers{};  // A node that is both is only here.
+  /// Only their links are disturbed, because their restart would excuse any failure.
+  std::vector<std::string> steady_servers{};
+  /// If there are any, half of the faults of single clients wait for one.
+  std::vector<Step> steps{};
   Duration lease{};                    // Without one, this is the time of a few holds.
+  Duration episode{};                  // long enough for a dozen holds, and for a few leases
   bool waits_for_cluster = false;      // Times count from when it is ready.
   bool has_datagrams = false;
   bool has_connections = false;
@@ -59,12 +71,16 @@ class Storm {
   std::vector<std::string> allowed(std::vector<std::string> nodes, const Condition& one) const;
   void add_hazard(Hazard hazard, Random& random);
   void add_event(Trial& trial, Hazard hazard, Duration at, Random& random) const;
+  void add_at_step(Trial& trial, Hazard hazard, Fault fault, Duration at, Random& random) const;
   void add_outage(Trial& trial, Hazard hazard, Fault fault, Random& random) const;
 
   const StormTarget& target_;
   const FaultSelection& selection_;
   std::vector<Intensity> hazards_;
+  std::vector<std::string> linked_;  // the nodes whose links it disturbs
+  bool is_mild_ = false;             // No event outlasts a lease, which would excuse what follows.
   Duration reorder_by_{};
+  Duration longest_gap_ = 4 * target_.lease;  // between two events
 };
 
 /// All nodes lose power at that time. Adds nothing unless `selection` has the faults of all.

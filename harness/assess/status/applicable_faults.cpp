@@ -55,7 +55,7 @@ TargetParts parts_of(const Scenario& base, const TestEvidence& evidence) {
   const Backend& backend = *find_backend(base.lock);
   TargetParts parts =
       backend.guests == nullptr ? parts_of_model(base, backend) : parts_of_programs(base, evidence);
-  parts.has_datagrams = !evidence.messages.empty();
+  parts.has_datagrams = std::ranges::any_of(evidence.messages, [](const auto& one) { return !one.second.is_streamed; });
   return parts;
 }
 

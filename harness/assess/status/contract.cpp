@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
 
 namespace lockstep::assess {
@@ -72,6 +73,10 @@ Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const Loc
     return conditions::sql_timeout;
   }
   const std::string& target = fault.targets.front();
+  if (hits_one_message(fault.kind) && was_streamed(record, target, fault.targets[1], fault.from)) {
+    return fault.kind == FaultKindId::lose_message ? conditions::connection_reset
+                                                   : conditions::message_delay.with(Stress::delay);
+  }
   if (record.cluster.group_of(target) != nullptr) {
     const bool keeps_grants =
         std::ranges::all_of(record.cluster.groups, &ServerGroup::keeps_grants);

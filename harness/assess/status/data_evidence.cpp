@@ -113,6 +113,8 @@ std::map<std::string, MessageFaults> faults_by_kind_of_message(const Record& rec
     if (one.from != one.to)
       faults[one.kind].add({one.is_lost(), one.transit_of_copy.has_value(), one.is_late});
   }
+  for (const SentDatagram& one : record.datagrams->streamed)
+    faults[one.kind].add({.was_lost = one.is_lost(), .was_delayed = one.is_late, .is_streamed = true});
   return faults;
 }
 
@@ -138,6 +140,7 @@ void MessageFaults::add(const MessageFaults& other) {
   was_lost |= other.was_lost;
   was_duplicated |= other.was_duplicated;
   was_delayed |= other.was_delayed;
+  is_streamed |= other.is_streamed;
 }
 
 TestEvidence evidence_of(const Record& record) {

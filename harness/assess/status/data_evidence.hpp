@@ -14,6 +14,7 @@ struct MessageFaults {
   bool was_lost = false;
   bool was_duplicated = false;
   bool was_delayed = false;
+  bool is_streamed = false;  // It is no datagram.
 
   void add(const MessageFaults& other);
 };
@@ -30,7 +31,7 @@ struct TestEvidence {
   std::string unreadable_lock_command{};
   std::set<Protocol> protocols{};                   // that the programs used
   bool has_linked_servers = false;                  // One server connected to another.
-  std::map<std::string, MessageFaults> messages{};  // by the kind of datagram
+  std::map<std::string, MessageFaults> messages{};  // by their kind
 
   void add(const TestEvidence& other);
 };

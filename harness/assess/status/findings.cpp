@@ -111,10 +111,15 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
     (was_met_by_call(*span, outcome.record) ? result.tested : result.waived)
         .push_back(trial.conditions[i]);
   }
-  // A plugin's run has no record, but its statistics count the faults.
-  const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
-                            outcome.stats.faults_in_hold > 0;
+  const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty();
   if (!trial.attempts.empty() || !trial.episode_faults.empty() || !was_injected) return;
+  if (trial.is_optional && trial.is_storm()) {
+    // Only the storms bring some faults to a plugin's own servers.
+    result.tested = trial.reports_risks && !uses_real_programs(outcome.scenario)
+                        ? trial.conditions
+                        : std::vector{conditions::storm};
+    return;
+  }
   const Condition& main = trial.conditions.front();
   // A model's failover is the same condition, but it has no recipes.
   const bool should_overlap =
@@ -208,7 +213,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   if (result.is_conclusive) add_coverage(run, trial, result);
   if (trial.is_optional) {
     result.obstacle.clear();
-    // The plan has other trials for the conditions of optional attempts and of the guided search.
+    // The plan has other trials for the conditions of optional attempts and of the adversary.
     if (trial.attempts.empty() && trial.scenario.faults.empty()) result.waived = trial.conditions;
   }
   const auto error = std::ranges::find_if(

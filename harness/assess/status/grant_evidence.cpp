@@ -172,7 +172,7 @@ bool overlaps_within_lease(const Record& record, const Verdict& violation, const
 bool overlaps_within_first_lease(const Record& record, const Verdict& violation,
                                  const LockType& type) {
   const Breach& breach = violation.breach;
-  if (!breach.first || !breach.second || !record.datagrams) return false;
+  if (!breach.first || !breach.second || !has_datagrams(record)) return false;
   const Belief& hold = record.beliefs.at(*breach.first);
   WorldTime begin = record.datagrams->sent.front().at;
   for (const Belief& earlier : record.beliefs) {

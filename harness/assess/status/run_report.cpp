@@ -9,7 +9,6 @@
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
-#include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 
 namespace lockstep::assess {
@@ -59,19 +58,16 @@ std::optional<Gap> missed_fault(const Outcome& outcome) {
 
 }  // namespace
 
+/// The probes show whether a holder stops at its own deadline.
 void RunRater::learn_lock_type() {
-  // The probes show whether a holder stops at its own deadline.
-  const auto find_deadline = [this]() -> std::string {
+  std::call_once(learned_, [this] {
+    if (!supports_default_faults(base_)) return;
     const std::unique_ptr<Plan> plan = plan_for_model(without_faults(base_));
     for (const Trial& probe : plan->next_round()) {
-      if (probe.is_probe) plan->learn(probe, run(probe.scenario, {.event_limit = default_events}));
+      if (probe.is_probe)
+        plan->learn(probe, run_by_origin(probe.scenario, {.events = default_events}));
     }
-    return plan->type().has_deadline ? "yes" : "no";
-  };
-  std::call_once(learned_, [&] {
-    if (!supports_default_faults(base_)) return;
-    has_deadline_ =
-        (needs_plug_in(base_) ? text_from_child(find_deadline) : find_deadline()) == "yes";
+    has_deadline_ = plan->type().has_deadline;
   });
 }
 

@@ -26,10 +26,10 @@ class RunRater {
       : base_(std::move(base)), required_(std::move(required)) {}
 
   Rating rate(const Outcome& outcome);
-  /// Call this before rate() is used in a child process, which cannot start one for the probes.
-  void learn_lock_type();
 
  private:
+  void learn_lock_type();
+
   Scenario base_;
   std::vector<std::string> required_;
   std::once_flag learned_;

@@ -42,6 +42,7 @@ struct Strategy {
 // The table of contents: one line per strategy, in the order in which `lockstep list` shows them.
 #define LOCKSTEP_STRATEGIES(X) \
   X(swarm)                     \
+  X(adversary)                 \
   X(random)                    \
   X(targeted)                  \
   X(guided)
