@@ -145,6 +145,8 @@ lockstep_embed(lockstep_deployment service_files lockstep::service_files data/se
 
 lockstep_library(engine DEPENDS lockstep::campaign lockstep::harness lockstep::deployment)
 lockstep_uses_headers(lockstep_engine Boost::headers nlohmann_json::nlohmann_json)
+lockstep_embed(lockstep_engine coverage_hooks lockstep::coverage_hooks
+  engine/test/coverage_hooks/*.py engine/test/coverage_hooks/*.mjs)
 lockstep_embed(lockstep_engine scenario_files lockstep::scenarios data/scenarios/*.toml)
 target_compile_definitions(lockstep_engine PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 

@@ -47,6 +47,7 @@ WRITTEN = {
     "hidden-races": HIDDEN_RACES,
     "own-algorithms": OWN_ALGORITHMS,
     "more-algorithms": OWN_ALGORITHMS,
+    "further-algorithms": OWN_ALGORITHMS,
 }
 
 

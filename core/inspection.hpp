@@ -73,7 +73,7 @@ struct Inspection {
   /// A client whose threads are read at the time `sent`. A JVM or a Go program prints them instead.
   std::optional<WantedStack> waiter{};
   std::vector<CallStack> waiting_stacks{};  // the result
-  std::vector<std::string> variables{};     // "NAME=value", which replace those of the clients
+  std::vector<std::string> variables{};     // "NAME=value", put in front of the programs' own value
 };
 
 }  // namespace lockstep

@@ -106,7 +106,8 @@ class Guests {
   virtual std::vector<NodeLog> logs() const { return {}; }
   /// Called after the checkers, so that hiding a secret cannot change a verdict.
   virtual void hide_secrets(Outcome& /*outcome*/) {}
-  virtual std::string without_secrets(std::string text) const { return text; }
+  /// A message's content without secrets. Unlike its description, it needs no trace.
+  virtual std::string public_text_of(const Frame& frame) const { return frame->describe(); }
 };
 
 }  // namespace lockstep

@@ -8,7 +8,7 @@
 namespace lockstep {
 
 std::string MessageWatch::kind_of(const Frame& frame) {
-  const std::string kind = kind_of_message(frame ? public_text_(frame->describe()) : "");
+  const std::string kind = kind_of_message(frame ? public_text_(frame) : "");
   if (kinds_.size() < most_kinds_of_message) kinds_.insert(kind);
   return kinds_.contains(kind) ? kind : "other";
 }

@@ -18,7 +18,7 @@ namespace lockstep {
 class MessageWatch final : public sim::Interceptor {
  public:
   /// Kinds are shown and saved, so they must be made from text without secrets.
-  using PublicText = std::function<std::string(std::string)>;
+  using PublicText = std::function<std::string(const Frame&)>;
 
   MessageWatch(Nemesis& nemesis, Record& record, PublicText public_text)
       : nemesis_(nemesis), record_(record), public_text_(std::move(public_text)) {}

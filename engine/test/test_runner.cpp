@@ -14,6 +14,7 @@
 #include "engine/test/catalog_fixes.hpp"
 #include "engine/test/exhaustive_search.hpp"
 #include "engine/test/investigation.hpp"
+#include "engine/test/line_coverage.hpp"
 #include "engine/test/race_coverage.hpp"
 #include "engine/test/race_test.hpp"
 #include "engine/test/test_coverage.hpp"
@@ -63,13 +64,14 @@ class TestRun {
     TestedRaces races = races_before_search(job_, findings, plan_->type());
     if (!end.doubtful_check)
       std::ranges::move(find_races(races, findings), std::back_inserter(all));
+    const Fact lines = line_coverage(findings, all);
     end.relies_on_comparison = races.has_run && races.is_only_check;
     end.experiments = races.result.experiments;
     end.was_interrupted = is_interrupted_;
     const assess::SearchScope scope = scope_of(job_, *plan_, end);
     FinishedTest finished{coverage_report(*plan_, findings, job_, scope)};
     TestReport& report = finished.report;
-    report.facts.push_back(exhaustive_bound);
+    report.facts.insert(report.facts.end(), {exhaustive_bound, lines});
     for (const std::size_t i : order_of(all, is_cluster()))
       report.findings.push_back(std::move(all[i]));
     name_findings(report.findings);
@@ -132,6 +134,16 @@ class TestRun {
     if (plan_->type().is_program) return {};
     const TestProgress::Phase phase(progress_, "searching exhaustively");
     return search_exhaustively(job_, *plan_, findings, [this] { return should_stop(); });
+  }
+
+  /// Only a whole test without a bug says something about the code that it did not reach.
+  Fact line_coverage(const assess::Findings& findings, const std::vector<Finding>& found) {
+    if (job_.runs == 1 || !job_.selection.is_all || job_.shard.count > 1 || findings.was_stopped ||
+        job_.has_only_saved_runs || std::ranges::count(found, FindingKind::bug, &Finding::kind) > 0)
+      return {};
+    const TestProgress::Phase phase(progress_, "measuring the line coverage");
+    return measure_line_coverage(findings.varied_runs.scenarios(), job_.bounds, pool_,
+                                 [this] { return has_used(explain_percent); });
   }
 
   std::vector<Finding> find_races(TestedRaces& races, const assess::Findings& findings) {

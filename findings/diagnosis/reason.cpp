@@ -357,6 +357,16 @@ class Reasoner {
       return {Assumption::found_and_taken_at_once, source(*ended_), takeover_text(lease, kept)};
     }
     if (ended_->by >= 0 && ended_->by != first_.process) return foreign_end();
+    // The line `ends` of a user's server does not say whether a lease has expired.
+    if (uses_real_programs(outcome_.scenario) && !record_.cluster.groups.empty()) {
+      return {.decisive = source(*ended_),
+              .clause = fmt::format("the cause is not known: {} ended {}'s {} lease after only {}, "
+                                    "although {} had not released it",
+                                    ended_->server, holder_, format_rounded(lease),
+                                    format_rounded(kept), holder_),
+              .title = "Cause not known",
+              .fix_kind = FixKind::none};
+    }
     return {Assumption::lease_as_asked, source(*ended_), measured};
   }
 

@@ -116,10 +116,15 @@ void WorkerCluster::read_stacks(Inspection& inspection) {
 
 void WorkerCluster::prepare_inspection(Inspection& inspection, Env& client,
                                        programs::Program& program) {
-  for (const std::string& variable : inspection.variables) {
+  for (std::string variable : inspection.variables) {
+    // A container cannot read a hook in the host's files.
+    if (program.container && variable.find("=--import \"/") != std::string::npos) continue;
     const std::string name = variable.substr(0, variable.find('=') + 1);
-    std::erase_if(program.environment,
-                  [&](const std::string& one) { return one.starts_with(name); });
+    std::erase_if(program.environment, [&](const std::string& one) {
+      if (!one.starts_with(name)) return false;
+      variable += (name.ends_with("PATH=") ? ":" : " ") + one.substr(name.size());
+      return true;
+    });
     program.environment.push_back(variable);
   }
   if (!inspection.waiter || inspection.waiter->node != client.name()) return;
@@ -133,6 +138,14 @@ void WorkerCluster::add_to_log(const programs::Line& line) {
   const bool is_tool = role_of(line.env.id()).origin == ObservedConnection::Origin::tool;
   if (is_tool || !world_->tracing()) return;
   logs_[line.env.name()] += fmt::format("{} {}\n", to_text(now()), line.text);
+}
+
+/// One write to a connection may have several messages, of which the first one counts.
+std::string WorkerCluster::public_text_of(const Frame& frame) const {
+  constexpr std::size_t examined_bytes = 200;
+  const std::string* const bytes = programs::bytes_in(frame);
+  if (bytes == nullptr) return mask_.in_text(frame->describe());
+  return mask_.in_text(bytes->substr(0, std::min(bytes->find('\n', 1), examined_bytes)));
 }
 
 std::vector<NodeLog> WorkerCluster::logs() const {

@@ -131,6 +131,7 @@ Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
   holding_servers_.erase(server.id());
   program.may_be_copied = true;
+  if (host_->inspection != nullptr) prepare_inspection(*host_->inspection, server, program);
   auto ended = co_await programs::run_program(server, programs_, program);
   while (ended && !is_terminating(server) && on_server_exit(server, *ended)) {
     if (ended->status != 0 || ended->signal != 0) {

@@ -46,9 +46,7 @@ class WorkerCluster : public Guests {
   }
   std::vector<NodeLog> logs() const override;
   void hide_secrets(Outcome& outcome) override;
-  std::string without_secrets(std::string text) const override {
-    return mask_.in_text(std::move(text));
-  }
+  std::string public_text_of(const Frame& frame) const override;
 
  protected:
   /// Makes the servers known to the programs.

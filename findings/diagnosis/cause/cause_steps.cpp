@@ -26,6 +26,8 @@ std::string request_of(const Event& event) {
     const bool is_text = byte >= ' ' && byte <= '~';
     if (is_text || !bytes.ends_with("..")) bytes += is_text ? byte : '.';
   }
+  if (event.action == Event::Action::received)
+    return fmt::format("gets \"{}\" from {}", bytes, event.server);
   return fmt::format("sends {} \"{}\"", event.server, bytes);
 }
 

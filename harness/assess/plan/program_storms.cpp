@@ -40,12 +40,12 @@ ProgramStorms::ProgramStorms(const Outcome& observed, const Profile& profile,
                        static_cast<std::uint64_t>(target_.episode / 1s) /
                        static_cast<std::uint64_t>(observed_length_ / 1s);
   if (Storm(target_, selection_, {}).is_empty()) return;
-  // The plan has a simpler trial for each risk of a plain worker.
-  const auto make = [base = observed.scenario, reports_risks = has_protocol_](
+  // The plan has a simpler trial for each risk of a plain worker. Its start is often most of a run,
+  // and the copies of started programs serve only one seed.
+  const auto make = [base = observed.scenario, is_plain = !has_protocol_](
                         std::uint64_t seed, const auto& add_faults) {
-    Trial trial{
-        .scenario = base, .conditions = {conditions::storm}, .reports_risks = reports_risks};
-    trial.scenario.seed = seed;
+    Trial trial{.scenario = base, .conditions = {conditions::storm}, .reports_risks = !is_plain};
+    if (!is_plain) trial.scenario.seed = seed;
     add_faults(trial);
     return trial;
   };

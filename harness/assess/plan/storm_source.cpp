@@ -40,7 +40,9 @@ Scenario StormSource::scenario_of(std::uint64_t seed) const {
   Random random(seed, "single storm");
   Schedule schedule = draw_schedule(random);
   schedule.seed = seed;
-  return trial_of(schedule).scenario;
+  Scenario scenario = trial_of(schedule).scenario;
+  scenario.seed = seed;
+  return scenario;
 }
 
 }  // namespace lockstep::assess

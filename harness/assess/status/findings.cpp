@@ -200,6 +200,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   if (has_tested_lease && trial.conditions.front().id == FaultId::client_crash)
     result.blocked = time_blocked_by_crash(outcome.record);
   result.evidence = evidence_of(outcome.record);
+  result.behavior = behavior_of(outcome);
   if (const Verdict* const overlap = violation_of(outcome, "belief-exclusion"))
     result.rejected_a_write = protection_of(outcome.record, overlap->breach).rejected_a_write;
   // The nodes of a cluster without clients or locks compete to be the leader.
@@ -249,6 +250,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   keep_first(stall, result.stall);
   evidence.add(result.evidence);
   locks.add(result.locks);
+  varied_runs.add(result.behavior, trial.is_storm());
   if (trial.is_silent) return;
   blocked = std::max(blocked, result.blocked);
   if (!result.program_error.empty())

@@ -12,6 +12,7 @@
 #include "harness/assess/status/classify.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/lock_evidence.hpp"
+#include "harness/assess/status/varied_runs.hpp"
 
 namespace lockstep::assess {
 
@@ -50,6 +51,7 @@ struct TrialResult {
   std::optional<Cause> cause{};
   std::uint64_t complexity = 0;  // of a model's trial with a bug; the simplest has zero
   SeenLocks locks{};
+  RunBehavior behavior{};
 };
 
 /// The result has no `run`.
@@ -92,6 +94,7 @@ struct Findings {
   TestEvidence evidence;
   SeenLocks locks;                           // of real programs
   std::shared_ptr<const Outcome> first_run;  // of real programs, which has no fault
+  VariedRuns varied_runs;
   // The first of each.
   std::string obstacle;
   std::string divergence;
