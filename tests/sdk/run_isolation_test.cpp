@@ -27,8 +27,7 @@ std::string seeds(int first, int runs) {
 TEST(RunIsolation, StateFromEarlierRunsDoesNotChangeADigest) {
   const Said twin = sweep("redis-twin" + seeds(1, 60) + " -j 2");
   const Said last_twin = sweep("redis-twin" + seeds(60, 1));
-  for (const std::string lock :
-       {"changes-later", "changes-later-on-the-heap", "lazy-static", "leaks"}) {
+  for (const std::string lock : {"changes-later", "lazy-static", "leaks"}) {
     const Said all = sweep(lock + seeds(1, 60) + " -j 1");
     EXPECT_EQ(field(all, "runs"), "60") << all.text;
     EXPECT_EQ(field(all, "diverged"), "0") << all.text;
@@ -36,6 +35,12 @@ TEST(RunIsolation, StateFromEarlierRunsDoesNotChangeADigest) {
     const Said last = sweep(lock + seeds(60, 1));
     EXPECT_EQ(field(last, "digest"), field(last_twin, "digest")) << lock;
   }
+}
+
+TEST(RunIsolation, StateOnTheHeapIsFoundByTheRepeatedSample) {
+  if (LOCKSTEP_SANITIZED) GTEST_SKIP() << "each run gets a process of its own";
+  const Said said = sweep("changes-later-on-the-heap -j 1" + seeds(1, 600));
+  EXPECT_THAT(field(said, "first_divergence"), testing::HasSubstr("keeps state between runs"));
 }
 
 TEST(RunIsolation, SLOW_LeaksDoNotAccumulateAcrossRuns) {

@@ -38,9 +38,19 @@ TEST(StormOfPlugin, ShowsAMissingSyncWhenAllNodesLosePower) {
   EXPECT_THAT(bug.at("cause").get<std::string>(), HasSubstr("lost power"));
 }
 
+TEST(StormOfPlugin, IsPartOfADefaultSweep) {
+  const nlohmann::json result = json_of(with_plugin(
+      "paxos_lease", "sweep",
+      "paxos-lease --resource fence-all --set flaw=counts-replies --runs 100 --json -q"));
+  EXPECT_EQ(result.at("strategy"), "adversary");
+  EXPECT_EQ(result.at("status"), "bug");
+}
+
 TEST(StormOfPlugin, SLOW_PassesTheCorrectLockAndStatesTheExhaustiveBound) {
   const std::string text = test_of_paxos_lease("--faults duplicate").text;
   EXPECT_THAT(text, HasSubstr("PASS (exit 0)"));
+  EXPECT_THAT(text, ContainsRegex("Messages .*duplicated"));
+  EXPECT_THAT(text, ContainsRegex("Storms  *[0-9,]* runs"));
   EXPECT_THAT(text, ContainsRegex("Exhaustive  no bug or risk with up to . faults? at any step"));
 }
 

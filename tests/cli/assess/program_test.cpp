@@ -76,6 +76,24 @@ TEST_F(TestOfProgram, SLOW_LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) 
   EXPECT_THAT(field_of_each(result.at("findings"), "id"), Contains("state-loss")) << result.dump(2);
 }
 
+TEST_F(TestOfProgram, SLOW_AWholeTestHasStormsAndListsTheLinesThatNeverRan) {
+  const std::string unused = "def unused():\n    return 1\n";
+  const std::string worker = file("worker.py", unused + prelude + main_loop);
+  const Ran ran = lockstep_with({"test", "/usr/bin/python3 " + worker, "--findings", "none"});
+  EXPECT_THAT(ran.out, testing::ContainsRegex("Storms +[1-8] runs"));
+  EXPECT_THAT(ran.out, testing::ContainsRegex("Never ran[^:]*worker.py:2[ \n]+\\(measured"));
+}
+
+TEST_F(TestOfProgram, SLOW_EachKindOfMessageBetweenPeersOnTcpIsDelayedAndReset) {
+  const std::string peer = "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR
+                           "/tests/accuracy/more-algorithms/carvalho-roucairol/peer.py right";
+  const Ran ran = lockstep_with({"test", peer, "--service", "none", "--quick", "--findings", "none",
+                                 "--faults", "connection-reset,message-delay"});
+  EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
+  EXPECT_THAT(ran.out, testing::ContainsRegex(
+                           "\"type request\"[ \n]+were[ \n]+lost[ \n]+in[ \n]+a[ \n]+reset[ \n]+and[ \n]+delayed"));
+}
+
 TEST_F(TestOfProgram, SLOW_ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   const nlohmann::json result = test_worker("");
   EXPECT_EQ(result.at("status"), "risk") << result.dump(2);

@@ -159,25 +159,30 @@ TEST_F(CheckTimes, TheWordOptionDefinesUnknownKeywords) {
                     lockstep_with({"check", log, "--encoding", "klingon"}).err);
 }
 
-TEST_F(CheckTimes, ALogThatIsTooShortToShowItsEncodingAsksForIt) {
-  const std::string log = file("gbk.log",
-                               "2026-12-04 10:15:02 [a] \xBC\xD3\xCB\xF8 orders\n"
-                               "2026-12-04 10:15:03 [b] \xBC\xD3\xCB\xF8 orders\n"
-                               "2026-12-04 10:15:04 [a] \xBD\xE2\xCB\xF8 orders\n");
-  EXPECT_THAT(lockstep_with({"check", log}).err, testing::HasSubstr("--encoding"));
-  const Ran named = lockstep_with(
-      {"check", log, "--encoding", "GBK", "--message", "take: 加锁", "--message", "release: 解锁"});
-  EXPECT_EQ(named.code, ExitCode::violation) << named.err;
+TEST_F(CheckTimes, TheWordsForAcquireAndReleaseShowTheEncodingOfAShortLog) {
+  for (const auto& [take, release] :
+       {std::pair("\xBC\xD3\xCB\xF8", "\xBD\xE2\xCB\xF8"),     // 加锁 and 解锁 in GBK
+        std::pair("\xC8\xB9\xB5\xE6", "\xC7\xD8\xC1\xA6"),     // 획득 and 해제 in CP949
+        std::pair("\x8E\xE6\x93\xBE", "\x89\xF0\x95\xFA")}) {  // 取得 and 解放 in CP932
+    std::string text;
+    for (int second = 2; const char* word : {take, take, release, release}) {
+      text += "2026-12-04 10:15:0" + std::to_string(second) + (second % 2 == 0 ? " [a] " : " [b] ") +
+              word + " lock orders\n";
+      ++second;
+    }
+    EXPECT_EQ(lockstep_with({"check", file("short.log", text)}).code, ExitCode::violation);
+  }
 }
 
-TEST_F(CheckTimes, AnUndecidedLogInAGuessedEncodingAsksForIt) {
+TEST_F(CheckTimes, ALogThatIsTooShortToShowItsEncodingAsksForIt) {
   const std::string log = file("gbk.log",
-                               "2026-12-04 10:15:02 [a] \xBC\xD3\xCB\xF8 lock orders\n"
-                               "2026-12-04 10:15:03 [b] \xBC\xD3\xCB\xF8 lock orders\n"
-                               "2026-12-04 10:15:04 [a] \xBD\xE2\xCB\xF8 lock orders\n"
-                               "2026-12-04 10:15:05 [b] \xBD\xE2\xCB\xF8 lock orders\n");
-  EXPECT_THAT(lockstep_with({"check", log}).out, testing::HasSubstr("--encoding"));
-  EXPECT_EQ(lockstep_with({"check", log, "--encoding", "GBK"}).code, ExitCode::violation);
+                               "2026-12-04 10:15:02 [a] \xBF\xAA\xCA\xBC orders\n"
+                               "2026-12-04 10:15:03 [b] \xBF\xAA\xCA\xBC orders\n"
+                               "2026-12-04 10:15:04 [a] \xBD\xE1\xCA\xF8 orders\n");
+  EXPECT_THAT(lockstep_with({"check", log}).err, testing::HasSubstr("--encoding"));
+  const Ran named = lockstep_with(
+      {"check", log, "--encoding", "GBK", "--message", "take: 开始", "--message", "release: 结束"});
+  EXPECT_EQ(named.code, ExitCode::violation) << named.err;
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 // The search of a cluster after the first pass, on outcomes that are written by hand.
-#include "harness/assess/plan/guided_search.hpp"
+#include "harness/assess/plan/adversary.hpp"
 
 #include <gmock/gmock.h>
 
@@ -10,9 +10,9 @@
 namespace lockstep::assess {
 namespace {
 
-class GuidedRounds : public testing::Test {
+class AdversaryRounds : public testing::Test {
  protected:
-  GuidedRounds() {
+  AdversaryRounds() {
     observed.scenario.lock = "redis-setpx";
     fill_defaults(observed.scenario);
     observed.record.cluster.log_patterns = {1};
@@ -23,13 +23,14 @@ class GuidedRounds : public testing::Test {
 
   /// The first two rounds, if the last run of the first one shows that pattern.
   std::pair<std::vector<Trial>, std::vector<Trial>> rounds_with(std::uint64_t pattern) const {
-    GuidedSearch search(std::make_unique<ClusterTrials>(observed, profile, FaultSelection()),
-                        observed);
+    Adversary search(1);
+    search.add(std::make_shared<ClusterTrials>(observed, profile, FaultSelection()), {});
+    search.observe(observed);
     const std::vector<Trial> first = search.next_round();
     Outcome outcome = observed;
     for (const Trial& trial : first) {
       if (&trial == &first.back()) outcome.record.cluster.log_patterns = {pattern};
-      search.learn(outcome);
+      search.learn(trial, outcome);
     }
     return {first, search.next_round()};
   }
@@ -44,7 +45,7 @@ class GuidedRounds : public testing::Test {
   Profile profile;
 };
 
-TEST_F(GuidedRounds, VaryTheScheduleThatReachedANewPattern) {
+TEST_F(AdversaryRounds, VaryTheScheduleThatReachedANewPattern) {
   const auto [first, second] = rounds_with(2);
   const std::vector<Trial> variants = with_seed_of(first.back(), second);
   EXPECT_GT(variants.size(), second.size() / 2);
@@ -54,12 +55,24 @@ TEST_F(GuidedRounds, VaryTheScheduleThatReachedANewPattern) {
   }
 }
 
-TEST_F(GuidedRounds, DropSchedulesThatReachedNothingNew) {
+TEST_F(AdversaryRounds, DropSchedulesThatReachedNothingNew) {
   const auto [first, second] = rounds_with(1);
   for (const Trial& trial : first) EXPECT_TRUE(with_seed_of(trial, second).empty());
 }
 
-TEST_F(GuidedRounds, CountAsOverlappingOnlyIfTwoFaultsWereInForceTogether) {
+TEST_F(AdversaryRounds, AreOptionalUntilTheirShareIsMade) {
+  Adversary adversary(1);
+  adversary.add(std::make_shared<ClusterTrials>(observed, profile, FaultSelection()),
+                {.round_size = 3, .rounds = 2, .quick_rounds = 1});
+  EXPECT_EQ(adversary.next_round().size(), 3U);
+  EXPECT_FALSE(adversary.has_share_left(true));
+  EXPECT_TRUE(adversary.has_share_left(false));
+  EXPECT_TRUE(adversary.next_round().front().is_optional);
+  EXPECT_FALSE(adversary.has_share_left(false));
+  EXPECT_FALSE(adversary.next_round().front().is_optional);
+}
+
+TEST_F(AdversaryRounds, CountAsOverlappingOnlyIfTwoFaultsWereInForceTogether) {
   const Trial trial = rounds_with(1).first.front();
   const auto tested_with_second_fault_at = [&](Duration start) {
     TrialRun run{observed};

@@ -16,7 +16,8 @@ using testing::Not;
 constexpr std::uint64_t storms_to_draw = 200;
 
 StormTarget three_acceptors() {
-  return {.clients = {"client-1", "client-2"},
+  return {.lock = "redis-setpx",
+          .clients = {"client-1", "client-2"},
           .servers = {"acceptor-1", "acceptor-2", "acceptor-3"},
           .lease = 2s,
           .has_datagrams = true};
@@ -76,6 +77,39 @@ TEST(Storm, ScalesItsOutagesWithTheLease) {
   const Fault lengthy = storm_faults(slow, selection_of("pause"), 3).at(0);
   EXPECT_LE(brief.lasts, 3s);
   EXPECT_GE(lengthy.lasts, 6s);
+}
+
+TEST(Storm, HitsAPlainWorkerAtItsPointsAndNeverRestartsItsServer) {
+  const StormTarget target{.lock = "redis-setpx",
+                           .clients = {"client-1", "client-2"},
+                           .steady_servers = {"redis-1"},
+                           .steps = {{"granted", 1s}},
+                           .lease = 2s,
+                           .has_connections = true};
+  std::set<std::string> at_steps;
+  std::set<std::string> at_server;
+  for (std::uint64_t seed = 1; seed <= storms_to_draw; ++seed) {
+    for (const Fault& fault : storm_faults(target, {}, seed)) {
+      if (fault.when.step == "granted") at_steps.insert(fault.kind);
+      if (std::ranges::count(fault.targets, "redis-1") > 0) at_server.insert(fault.kind);
+    }
+  }
+  EXPECT_THAT(at_steps, ElementsAre("connection-reset", "crash", "pause"));
+  EXPECT_THAT(at_server, ElementsAre("message-delay", "packet-loss", "partition"));
+}
+
+TEST(Storm, CutsThePowerOfAllNodesOfALargeGroupWithValidFaults) {
+  StormTarget target = three_acceptors();
+  for (int i = 3; i <= 20; ++i) target.clients.push_back("client-" + std::to_string(i));
+  Trial trial;
+  add_blackout(trial, target, {}, target.trigger_at(1s), 1s);
+  std::vector<Fault> faults = trial.scenario.faults;
+  std::set<std::string> hit;
+  for (const Fault& fault : faults) hit.insert(fault.targets.begin(), fault.targets.end());
+  EXPECT_EQ(hit.size(), target.nodes().size());
+  for (std::uint64_t seed = 1; seed <= 20; ++seed)
+    std::ranges::move(storm_faults(target, {}, seed), std::back_inserter(faults));
+  for (const Fault& fault : faults) EXPECT_LE(fault.targets.size(), 16U);
 }
 
 TEST(Blackout, CutsThePowerOfAllNodesOrOfNone) {

@@ -3,7 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <string>
-#include <string_view>
+
+#include "core/datagram_log.hpp"
 
 namespace lockstep {
 namespace {
@@ -26,9 +27,8 @@ Outcome sample_outcome() {
 
 TEST(Packet, PreservesResultsAndCounts) {
   const Outcome sent = sample_outcome();
-  Outcome received;
-  ASSERT_TRUE(unpack(packed(sent), received));
-  EXPECT_EQ(packed(received), packed(sent));
+  const Outcome received = unpack_reply(packed(ChildReply{sent})).value().outcome;
+  EXPECT_EQ(packed(ChildReply{received}), packed(ChildReply{sent}));
   EXPECT_EQ(received.digest, sent.digest);
   EXPECT_EQ(received.stats.simulated, 3s);
   EXPECT_EQ(received.program_errors.at(0).text, "oops");
@@ -40,12 +40,28 @@ TEST(Packet, PreservesResultsAndCounts) {
   EXPECT_EQ(verdict.witness.at(0).source, sent.verdicts[0].witness[0].source);
 }
 
+TEST(Packet, ARequestGivesTheSameRunAndItsReplyTheSameRecord) {
+  ChildRequest request;
+  request.scenario.duration = 3s;
+  request.scenario.faults = {{"pause", {"self"}, {.step = "granted"}, 20s}};
+  fill_defaults(request.scenario);
+  const Scenario received = unpack_request(packed(request)).value().scenario;
+  EXPECT_EQ(received, request.scenario);
+  Outcome outcome = run(received);
+  outcome.record.datagrams = std::make_shared<DatagramLog>(
+      DatagramLog{{{.from = "client-1", .to = "client-2", .kind = "vote", .transit = 1ms}}});
+  const Record record = unpack_reply(packed(ChildReply{outcome})).value().outcome.record;
+  EXPECT_FALSE(record.history.empty());
+  EXPECT_EQ(record.history, outcome.record.history);
+  EXPECT_EQ(record.faults.at(0).text, outcome.record.faults.at(0).text);
+  EXPECT_EQ(record.claims.checks_lease, outcome.record.claims.checks_lease);
+  EXPECT_EQ(record.datagrams->sent.at(0).transit, 1ms);
+}
+
 TEST(Packet, RejectsEveryTruncatedMessage) {
-  const std::string bytes = packed(sample_outcome());
-  for (std::size_t size = 0; size < bytes.size(); ++size) {
-    Outcome received;
-    EXPECT_FALSE(unpack(std::string_view(bytes).substr(0, size), received)) << size;
-  }
+  const std::string bytes = packed(ChildReply{sample_outcome()});
+  for (std::size_t size = 0; size < bytes.size(); ++size)
+    EXPECT_FALSE(unpack_reply(bytes.substr(0, size))) << size;
 }
 
 }  // namespace
