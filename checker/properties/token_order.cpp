@@ -121,7 +121,8 @@ Verdict judge(const Case& judged) {
     if (grant != nullptr) all.push_back({grant, &belief});
   }
   if (all.empty()) {
-    if (!judged.claims.includes_clients) return without_service_log(judged, claimed);
+    if (!judged.claims.includes_clients && !record.events)
+      return without_service_log(judged, claimed);
     if (std::optional<Verdict> repeated = repeated_token(judged)) return std::move(*repeated);
     return order_of_holds(judged).value_or(without_service_log(judged, claimed));
   }

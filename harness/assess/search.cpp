@@ -18,6 +18,8 @@ namespace {
 
 /// After a bug, a longer budget does not delay the answer.
 constexpr Duration longest_search_after_bug = 60s;
+/// The author of a plugin waits for that bug, and not for the results of the other faults.
+constexpr Duration longest_search_after_bug_of_plugin = 5s;
 
 constexpr int most_empty_rounds = 4;
 /// The trials of one lock may reveal another. One that is left after these rounds forbids a pass.
@@ -278,9 +280,10 @@ bool is_enough(const Findings& findings, const Plan& plan, const SearchOptions& 
   if (!plan.is_complete() || (plan.has_search_left(options.runs == 1) && !findings.has_bug()))
     return false;
   if (options.runs) return has_requested_runs(findings, *options.runs);
-  const Duration budget =
-      findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;
-  return plan.has_used(budget);
+  if (!findings.has_bug()) return plan.has_used(options.budget);
+  const bool is_plugin = needs_plug_in(findings.list.front().trial.scenario);
+  return plan.has_used(std::min(
+      options.budget, is_plugin ? longest_search_after_bug_of_plugin : longest_search_after_bug));
 }
 
 /// The locks that need trials of their own, which they count as having from now on.

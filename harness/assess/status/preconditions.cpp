@@ -102,7 +102,7 @@ class PreconditionCheck {
   }
 
   /// A file call that waits or is refused may name no data, and neither does a bare connection or a
-  /// datagram.
+  /// peer's message.
   bool had_attempt_without_data(const std::string& client, WorldTime from, WorldTime to) const {
     const auto is_lock_call = [&](const PointVisit& visit) {
       if (visit.client == client || visit.kind != PointVisit::Kind::file_call || !visit.event ||
@@ -120,7 +120,8 @@ class PreconditionCheck {
     };
     return std::ranges::any_of(log_.visits, is_lock_call) ||
            std::ranges::any_of(log_.connections, asks_client) ||
-           (record_.datagrams && std::ranges::any_of(record_.datagrams->sent, is_from_rival));
+           (record_.datagrams && (std::ranges::any_of(record_.datagrams->sent, is_from_rival) ||
+                                  std::ranges::any_of(record_.datagrams->streamed, is_from_rival)));
   }
 
   /// A file call becomes an event when it returns.

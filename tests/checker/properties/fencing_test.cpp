@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
+#include "core/events.hpp"
 #include "tests/checker/play.hpp"
 #include "tests/support/golden.hpp"
 
@@ -279,6 +280,13 @@ Play turns_of_workers(std::uint64_t second, std::uint64_t third) {
   play.believe(0, 30, 40, "a", second);
   play.believe(0, 50, 60, "a", third);
   return play;
+}
+
+TEST(TokenOrder, IsCheckedForTheClientsOfAServerThatReportsNoGrants) {
+  Play play = turns_of_workers(6, 4);
+  play.claims.includes_clients = false;
+  play.record.events = std::make_shared<EventLog>();
+  EXPECT_EQ(play.judge("token-order").status, Status::violated);
 }
 
 TEST(TokenOrder, IsCheckedFromTheTurnsOfWorkersWithoutTheServicesLog) {
