@@ -37,8 +37,9 @@ struct SentDatagram {
 
 struct DatagramLog {
   std::vector<SentDatagram> sent{};
-  /// The writes of real programs to TCP connections within their own group. One write may have
-  /// several messages, or a part of one. Only a reset loses it, and `transit` is only its delay.
+  /// The writes of real programs to TCP connections with peers or their own servers. One write may
+  /// have several messages, or a part of one. Only a reset loses it, and `transit` is only its
+  /// delay.
   std::vector<SentDatagram> streamed{};
 };
 

@@ -17,7 +17,8 @@ namespace {
 Scenario with_few_messages(const Scenario& found, const ShrinkOptions& options) {
   if (!uses_real_programs(found) && !needs_plug_in(found)) return found;
   Outcome best = watched_run(found, {.property = options.property});
-  const Verdict* const first = options.property.empty() ? first_violation_of(best) : violation_of(best, options.property);
+  const Verdict* const first =
+      options.property.empty() ? first_violation_of(best) : violation_of(best, options.property);
   if (first == nullptr || !has_datagrams(best.record)) return found;
   const std::string property = first->property;
   const auto time_of_failure = [&]() -> std::optional<Duration> {

@@ -108,6 +108,8 @@ class Guests {
   virtual void hide_secrets(Outcome& /*outcome*/) {}
   /// A message's content without secrets. Unlike its description, it needs no trace.
   virtual std::string public_text_of(const Frame& frame) const { return frame->describe(); }
+  /// Whether the node is a member of a cluster, and runs a command of the user.
+  virtual bool is_own_server(NodeId /*node*/) const { return false; }
 };
 
 }  // namespace lockstep

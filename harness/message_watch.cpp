@@ -1,5 +1,6 @@
 #include "harness/message_watch.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/message_kind.hpp"
@@ -7,8 +8,11 @@
 
 namespace lockstep {
 
+/// Kinds are shown and saved, so they must be made from text without secrets.
 std::string MessageWatch::kind_of(const Frame& frame) {
-  const std::string kind = kind_of_message(frame ? public_text_(frame) : "");
+  const std::string kind = kind_of_message(!frame               ? ""
+                                           : guests_ != nullptr ? guests_->public_text_of(frame)
+                                                                : frame->describe());
   if (kinds_.size() < most_kinds_of_message) kinds_.insert(kind);
   return kinds_.contains(kind) ? kind : "other";
 }
@@ -37,18 +41,27 @@ sim::Link::Copies MessageWatch::route(sim::World& world, sim::Link& link, const 
 }
 
 /// A cluster whose log shows its leader is a known product, which gets the faults of its roles.
-bool MessageWatch::are_peers(sim::Node& one, const sim::Node& other) const {
-  if (&one == &other || group_of_node(one.name()) != group_of_node(other.name())) return false;
-  const ServerGroup* const group = record_.cluster.group_of(one.name());
-  return group == nullptr ? !one.world().roles().is_server(one.id())
-                          : !group->has_leader_pattern && !group->is_auxiliary;
+bool MessageWatch::speak_own_protocol(sim::Node& one, const sim::Node& other) const {
+  const auto is_client = [&](const sim::Node& node) {
+    return !one.world().roles().is_server(node.id()) &&
+           std::ranges::count(record_.processes, node.name()) > 0;
+  };
+  const auto is_own_server = [this](const sim::Node& node) {
+    const ServerGroup* const group = record_.cluster.group_of(node.name());
+    return group != nullptr && !group->has_leader_pattern && guests_->is_own_server(node.id());
+  };
+  if (&one == &other) return false;
+  if (is_own_server(one)) return is_own_server(other) || is_client(other);
+  if (is_own_server(other)) return is_client(one);
+  return group_of_node(one.name()) == group_of_node(other.name()) && is_client(one) &&
+         record_.cluster.group_of(one.name()) == nullptr;
 }
 
 MessageWatch::Action MessageWatch::on_send(sim::Channel& channel, int side, sim::SegmentKind kind,
                                            const Frame& frame) {
   sim::Node& from = channel.node(side);
   const sim::Node& to = channel.node(1 - side);
-  if (kind != sim::SegmentKind::data || !are_peers(from, to)) return {};
+  if (kind != sim::SegmentKind::data || !speak_own_protocol(from, to)) return {};
   sim::Link& link = channel.world().link(from.id(), to.id());
   const std::size_t earlier_faults = record_.faults.size();
   SentDatagram& sent = log_->streamed.emplace_back(count(channel.world(), link, frame));

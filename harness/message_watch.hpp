@@ -1,8 +1,7 @@
 #pragma once
-// Names, counts and logs the datagrams of a run and the messages between its peers, so that a fault
-// can hit a single one.
+// Names, counts and logs the datagrams of a run and the messages of its own protocols, so that a
+// fault can hit a single one.
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -10,6 +9,7 @@
 #include <tuple>
 
 #include "core/datagram_log.hpp"
+#include "env/guests.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/interceptor.hpp"
 
@@ -17,11 +17,9 @@ namespace lockstep {
 
 class MessageWatch final : public sim::Interceptor {
  public:
-  /// Kinds are shown and saved, so they must be made from text without secrets.
-  using PublicText = std::function<std::string(const Frame&)>;
-
-  MessageWatch(Nemesis& nemesis, Record& record, PublicText public_text)
-      : nemesis_(nemesis), record_(record), public_text_(std::move(public_text)) {}
+  /// `guests` is null for a model.
+  MessageWatch(Nemesis& nemesis, Record& record, const Guests* guests)
+      : nemesis_(nemesis), record_(record), guests_(guests) {}
 
   /// For World::route_datagrams.
   sim::Link::Copies route(sim::World& world, sim::Link& link, const Frame& frame);
@@ -34,13 +32,13 @@ class MessageWatch final : public sim::Interceptor {
 
  private:
   std::string kind_of(const Frame& frame);
-  bool are_peers(sim::Node& one, const sim::Node& other) const;
+  bool speak_own_protocol(sim::Node& one, const sim::Node& other) const;
   /// Also injects the faults that wait for it.
   SentDatagram count(sim::World& world, const sim::Link& link, const Frame& frame);
 
   Nemesis& nemesis_;
   Record& record_;
-  PublicText public_text_;
+  const Guests* guests_;
   std::shared_ptr<DatagramLog> log_ = std::make_shared<DatagramLog>();
   std::set<std::string> kinds_;
   std::map<std::tuple<NodeId, NodeId, std::string>, std::uint32_t> counts_;

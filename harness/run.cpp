@@ -182,9 +182,7 @@ class Run {
     const auto hits_message = [](const Fault& fault) { return fault.when.step == message_step; };
     const bool is_built_in = !guests_ && !added_backends().has(scenario_.lock);
     if (is_built_in && std::ranges::none_of(scenario_.faults, hits_message)) return;
-    messages_ = std::make_shared<MessageWatch>(*nemesis_, outcome_.record, [this](const Frame& frame) {
-      return guests_ ? guests_->public_text_of(frame) : frame->describe();
-    });
+    messages_ = std::make_shared<MessageWatch>(*nemesis_, outcome_.record, guests_.get());
     world_.route_datagrams(std::bind_front(&MessageWatch::route, messages_.get()));
     if (guests_) world_.interceptors().push_back(messages_);
   }

@@ -48,7 +48,8 @@ Checked<void> check_strategy(const std::string& name) {
 std::string usual_strategy(const SweepRequest& request, const DrawOptions& options) {
   const bool has_default_faults =
       request.scenario.faults == std::vector{std::string(default_faults_name)};
-  const bool is_own = uses_real_programs(options.base) || has_own_servers(*find_backend(options.base.lock));
+  const bool is_own =
+      uses_real_programs(options.base) || has_own_servers(*find_backend(options.base.lock));
   return has_default_faults && is_own && !request.scenario.fault_every ? "adversary" : "swarm";
 }
 

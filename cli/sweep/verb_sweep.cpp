@@ -95,8 +95,7 @@ std::string command_for_seed(const SweepRequest& request, const FinishedSweep& s
   // Without --shard, the environment may choose one again.
   return fmt::format(
       "lockstep sweep{}{} --strategy {} --runs {}{} -o out/seed-{}", words_of(scenario, true),
-      require_flag(sweep.required), sweep.strategy,
-      learns ? seed - sweep.options.base.seed + 1 : 1,
+      require_flag(sweep.required), sweep.strategy, learns ? seed - sweep.options.base.seed + 1 : 1,
       sweep.shard.count > 1 ? fmt::format(" --shard {}/{}", shard.index + 1, shard.count) : "",
       seed);
 }

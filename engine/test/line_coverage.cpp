@@ -81,7 +81,8 @@ Fact LineCoverage::fact(std::size_t runs, const std::string& directory) const {
   std::vector<std::string> complete;
   std::vector<std::string> open;
   for (const auto& [path, file] : files_) {
-    const std::string name = path.starts_with(directory + "/") ? path.substr(directory.size() + 1) : path;
+    const std::string name =
+        path.starts_with(directory + "/") ? path.substr(directory.size() + 1) : path;
     const std::vector<int> lines = file.never_ran();
     if (lines.empty()) {
       complete.push_back(name);
@@ -91,7 +92,8 @@ Fact LineCoverage::fact(std::size_t runs, const std::string& directory) const {
   }
   if (open.empty())
     return {"Lines", complete.empty() ? "" : "every line of " + listed(complete) + " ran"};
-  return {"Never ran", fmt::format("{} (measured in {})", fmt::join(open, "; "), counted(runs, "run"))};
+  return {"Never ran",
+          fmt::format("{} (measured in {})", fmt::join(open, "; "), counted(runs, "run"))};
 }
 
 Fact measure_line_coverage(const std::vector<Scenario>& runs, const Bounds& bounds,
@@ -101,7 +103,8 @@ Fact measure_line_coverage(const std::vector<Scenario>& runs, const Bounds& boun
   LineCoverage coverage;
   std::size_t made = 0;
   while (made == 0 || (made < runs.size() && coverage.is_open())) {
-    std::vector<std::vector<NodeLog>> logs(made == 0 ? 1 : std::min(runs_at_once, runs.size() - made));
+    std::vector<std::vector<NodeLog>> logs(made == 0 ? 1
+                                                     : std::min(runs_at_once, runs.size() - made));
     pool.for_each(logs.size(), [&](std::size_t i) {
       const CancellationScope scope(should_stop);
       Inspection inspection{.variables = variables};

@@ -167,7 +167,8 @@ ChildReply reply_to(const ChildRequest& request, const Bounds& bounds, bool is_f
   return reply;
 }
 
-[[noreturn]] void be_the_child(const ChildRequest& first, const Bounds& bounds, int socket, int words) {
+[[noreturn]] void be_the_child(const ChildRequest& first, const Bounds& bounds, int socket,
+                               int words) {
   bind_child(bounds, words);
 #if !LOCKSTEP_SANITIZED  // sanitizers map terabytes
   watch_memory(bounds, socket);

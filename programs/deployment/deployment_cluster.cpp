@@ -148,6 +148,11 @@ events::NodeRole DeploymentCluster::role_of(NodeId node) const {
   return role;
 }
 
+bool DeploymentCluster::is_own_server(NodeId node) const {
+  const Nodes::Member* const member = parts_ ? parts_->nodes.find(node) : nullptr;
+  return member != nullptr && member->group->cluster && member->group->kind == nullptr;
+}
+
 void DeploymentCluster::give_up(const std::string& why) {
   programs().give_up(why);
   world().stop();

@@ -28,6 +28,7 @@ class DeploymentCluster final : public Launcher {
   Problems problems() const override;
   /// Waiting clients are found from their statements, and not from the times of their messages.
   void on_send(NodeId, NodeId) override {}
+  bool is_own_server(NodeId node) const override;
 
  private:
   /// What exists only if the deployment could be loaded.

@@ -16,7 +16,7 @@ Said test_of_paxos_lease(const std::string& options) {
 
 nlohmann::json bug_of(const std::string& flaw, const std::string& faults) {
   const nlohmann::json result =
-      json_of(test_of_paxos_lease("--quick --json --set flaw=" + flaw + " --faults " + faults));
+      json_of(test_of_paxos_lease("--runs 1000 --json --set flaw=" + flaw + " --faults " + faults));
   EXPECT_EQ(result.at("status"), "bug");
   return result.at("findings").at(0);
 }

@@ -175,7 +175,9 @@ class StormShrinking {
   /// Most of the faults that are left may only bring the nodes into the right order.
   void start_afresh(const std::vector<FaultKindId>& kinds) {
     const auto hits_message = [](const Fault& fault) { return hits_one_message(fault.kind); };
-    if (kinds.empty() || !has_datagrams(run_.outcome().record) || !std::ranges::all_of(scenario().faults, hits_message)) return;
+    if (kinds.empty() || !has_datagrams(run_.outcome().record) ||
+        !std::ranges::all_of(scenario().faults, hits_message))
+      return;
     Random random(scenario().seed, "first messages");
     Scenario smallest = scenario();
     for (std::int64_t tries = 0;

@@ -299,8 +299,9 @@ class ModelPlan final : public Plan {
     storms_ = std::make_shared<StormSource>(target_, selection_, options_.base.seed, make_storm);
     // A narrower test must make no run that the whole test lacks, unless it needs the storms.
     if (!selection_.is_all && !has_own_protocol()) return;
-    adversary_.add(storms_, {.round_size = has_own_protocol() ? storms_of_protocol : storms_of_others,
-                             .rounds = std::numeric_limits<std::size_t>::max()});
+    adversary_.add(storms_,
+                   {.round_size = has_own_protocol() ? storms_of_protocol : storms_of_others,
+                    .rounds = std::numeric_limits<std::size_t>::max()});
   }
 
   Trial storm_with(std::uint64_t seed, const std::function<void(Trial&)>& add_faults) const {

@@ -250,7 +250,14 @@ class ProgramPlan final : public Plan {
   }
 
  private:
-  enum class Stage : std::uint8_t { observation, serial_run, rival_loads, lease, faults, adversary };
+  enum class Stage : std::uint8_t {
+    observation,
+    serial_run,
+    rival_loads,
+    lease,
+    faults,
+    adversary
+  };
 
   bool is_given(std::string_view name) const {
     return std::ranges::count(options_.given, name) > 0;

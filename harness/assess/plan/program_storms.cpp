@@ -42,8 +42,8 @@ ProgramStorms::ProgramStorms(const Outcome& observed, const Profile& profile,
   if (Storm(target_, selection_, {}).is_empty()) return;
   // The plan has a simpler trial for each risk of a plain worker. Its start is often most of a run,
   // and the copies of started programs serve only one seed.
-  const auto make = [base = observed.scenario, is_plain = !has_protocol_](
-                        std::uint64_t seed, const auto& add_faults) {
+  const auto make = [base = observed.scenario, is_plain = !has_protocol_](std::uint64_t seed,
+                                                                          const auto& add_faults) {
     Trial trial{.scenario = base, .conditions = {conditions::storm}, .reports_risks = !is_plain};
     if (!is_plain) trial.scenario.seed = seed;
     add_faults(trial);

@@ -103,12 +103,13 @@ class ProtocolTrials {
         const std::size_t shortest = fault.kind == FaultKindId::duplicate_message ? 0 : 1;
         const Duration delay =
             random_.below(2) == 0 ? delays[shortest] : delays[1 + random_.below(delays.size() - 1)];
-        scenario.faults.push_back({.kind = std::string(name_of(fault.kind)),
-                                   .targets = {link.first, link.second},
-                                   .when = {.step = std::string(message_step),
-                                            .occurrence = static_cast<std::uint32_t>(n)},
-                                   .amount = fault.kind == FaultKindId::lose_message ? 0 : delay.count(),
-                                   .detail = kind});
+        scenario.faults.push_back(
+            {.kind = std::string(name_of(fault.kind)),
+             .targets = {link.first, link.second},
+             .when = {.step = std::string(message_step),
+                      .occurrence = static_cast<std::uint32_t>(n)},
+             .amount = fault.kind == FaultKindId::lose_message ? 0 : delay.count(),
+             .detail = kind});
       }
     }
   }

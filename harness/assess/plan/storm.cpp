@@ -190,6 +190,9 @@ void Storm::add_event(Trial& trial, Hazard hazard, Duration at, Random& random) 
   const bool is_client = std::ranges::count(target_.clients, fault.targets.front()) > 0;
   const Condition& condition = is_client ? type.at_client : type.at_server;
   const bool is_one_way = random.below(2) == 0;
+  if (!is_client && !selection_.has(type.at_client))
+    fault.targets = common_nodes(std::move(fault.targets), target_.servers);
+  if (fault.targets.size() < 2) return;
   if (hazard == Hazard::partitions) {
     fault.targets.resize(2 + random.below(fault.targets.size() - 1));
     fault.detail = is_one_way ? "pair-one-way" : "pair";

@@ -28,9 +28,9 @@ struct StormTarget {
   std::vector<std::string> steady_servers{};
   /// If there are any, half of the faults of single clients wait for one.
   std::vector<Step> steps{};
-  Duration lease{};                    // Without one, this is the time of a few holds.
-  Duration episode{};                  // long enough for a dozen holds, and for a few leases
-  bool waits_for_cluster = false;      // Times count from when it is ready.
+  Duration lease{};                // Without one, this is the time of a few holds.
+  Duration episode{};              // long enough for a dozen holds, and for a few leases
+  bool waits_for_cluster = false;  // Times count from when it is ready.
   bool has_datagrams = false;
   bool has_connections = false;
 

@@ -55,7 +55,8 @@ TargetParts parts_of(const Scenario& base, const TestEvidence& evidence) {
   const Backend& backend = *find_backend(base.lock);
   TargetParts parts =
       backend.guests == nullptr ? parts_of_model(base, backend) : parts_of_programs(base, evidence);
-  parts.has_datagrams = std::ranges::any_of(evidence.messages, [](const auto& one) { return !one.second.is_streamed; });
+  parts.has_datagrams = std::ranges::any_of(
+      evidence.messages, [](const auto& one) { return !one.second.is_streamed; });
   return parts;
 }
 

@@ -114,7 +114,8 @@ std::map<std::string, MessageFaults> faults_by_kind_of_message(const Record& rec
       faults[one.kind].add({one.is_lost(), one.transit_of_copy.has_value(), one.is_late});
   }
   for (const SentDatagram& one : record.datagrams->streamed)
-    faults[one.kind].add({.was_lost = one.is_lost(), .was_delayed = one.is_late, .is_streamed = true});
+    faults[one.kind].add(
+        {.was_lost = one.is_lost(), .was_delayed = one.is_late, .is_streamed = true});
   return faults;
 }
 

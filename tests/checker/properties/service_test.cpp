@@ -297,7 +297,7 @@ TEST(ReleaseRights, HoldForAReleaseThatWasOnItsWayWhenItsCallerCrashed) {
 TEST(ReleaseRights, HoldForALateDatagramOfAFailedAttemptBeforeARestart) {
   Play play;
   play.record.processes = {"client-1", "client-2", "client-1"};
-  play.record.datagrams = std::make_shared<DatagramLog>();
+  play.record.datagrams = std::make_shared<DatagramLog>(DatagramLog{{SentDatagram()}});
   play.granted(10, "a", 0).released(40, "a", 0, 2);
   EXPECT_NE(play.judge("release-rights").status, Status::violated);
   play.believe(0, 12, 20, "a");

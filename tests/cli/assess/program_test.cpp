@@ -90,8 +90,10 @@ TEST_F(TestOfProgram, SLOW_EachKindOfMessageBetweenPeersOnTcpIsDelayedAndReset) 
   const Ran ran = lockstep_with({"test", peer, "--service", "none", "--quick", "--findings", "none",
                                  "--faults", "connection-reset,message-delay"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
-  EXPECT_THAT(ran.out, testing::ContainsRegex(
-                           "\"type request\"[ \n]+were[ \n]+lost[ \n]+in[ \n]+a[ \n]+reset[ \n]+and[ \n]+delayed"));
+  EXPECT_THAT(
+      ran.out,
+      testing::ContainsRegex(
+          "\"type request\"[ \n]+were[ \n]+lost[ \n]+in[ \n]+a[ \n]+reset[ \n]+and[ \n]+delayed"));
 }
 
 TEST_F(TestOfProgram, SLOW_ACorrectLeaseIsARiskAndItsLengthIsMeasured) {

@@ -166,8 +166,8 @@ TEST_F(CheckTimes, TheWordsForAcquireAndReleaseShowTheEncodingOfAShortLog) {
         std::pair("\x8E\xE6\x93\xBE", "\x89\xF0\x95\xFA")}) {  // 取得 and 解放 in CP932
     std::string text;
     for (int second = 2; const char* word : {take, take, release, release}) {
-      text += "2026-12-04 10:15:0" + std::to_string(second) + (second % 2 == 0 ? " [a] " : " [b] ") +
-              word + " lock orders\n";
+      text += "2026-12-04 10:15:0" + std::to_string(second) +
+              (second % 2 == 0 ? " [a] " : " [b] ") + word + " lock orders\n";
       ++second;
     }
     EXPECT_EQ(lockstep_with({"check", file("short.log", text)}).code, ExitCode::violation);

@@ -35,6 +35,8 @@ DrawOptions options_with_fault(const std::string& lock, const std::string& fault
 FaultShapes shapes_in_sweeps(const std::string& fault) {
   FaultShapes shapes;
   for (const Strategy& strategy : all_strategies()) {
+    // A storm delays the messages of any link.
+    if (strategy.name == "adversary" && fault == "message-delay") continue;
     const auto seeker = strategy.begin(options_with_fault("raft-lock", fault));
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       for (const Fault& one : seeker->next(seed).faults) shapes.insert(shape_of_fault(one));
