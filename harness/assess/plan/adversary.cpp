@@ -55,8 +55,13 @@ std::vector<Trial> Adversary::next_round() {
   const std::size_t size = is_of_share ? tactic.share.round_size : usual_round;
   const std::size_t fresh_runs = (3 * size + 4) / 8;  // They explore other starts.
   for (std::size_t i = 0; i < size; ++i) {
-    const bool is_fresh = tactic.kept.empty() || i < fresh_runs;
-    running_.push_back(is_fresh ? tactic.source->draw_schedule(random_) : vary_best(tactic));
+    const auto best = std::ranges::max_element(tactic.kept, {}, &Kept::variations_left);
+    if (i < fresh_runs || best == tactic.kept.end() || best->variations_left == 0) {
+      running_.push_back(tactic.source->draw_schedule(random_));
+    } else {
+      --best->variations_left;
+      running_.push_back(vary(best->schedule, *tactic.source));
+    }
     round.push_back(tactic.source->trial_of(running_.back()));
     round.back().is_probe = true;
     round.back().is_optional = is_of_share;
@@ -70,7 +75,9 @@ void Adversary::learn(const Trial& trial, const Outcome& outcome) {
   if (novelty > 0) {
     if (trial.is_storm()) novelty_.last_new_run = novelty_.runs;
     tactics_[current_].source->learn(outcome);
-    tactics_[current_].kept.push_back({std::move(running_.front()), novelty});
+    // One new line of a log brings many new pairs, so only the magnitude of the novelty counts.
+    tactics_[current_].kept.push_back(
+        {std::move(running_.front()), 2 * static_cast<std::size_t>(std::bit_width(novelty))});
   }
   running_.pop_front();
 }
@@ -94,19 +101,13 @@ std::size_t Adversary::add_new_behavior(const Outcome& outcome) {
 }
 
 /// The seed stays, so the run gets to the same state before the changed episode.
-Schedule Adversary::vary_best(Tactic& tactic) {
-  // One new line of a log brings many new pairs, so only the magnitude of the novelty counts.
-  Kept& best = *std::ranges::max_element(tactic.kept, {}, [](const Kept& one) {
-    return static_cast<double>(std::bit_width(one.novelty)) / static_cast<double>(one.uses + 1);
-  });
-  ++best.uses;
-  Schedule schedule = best.schedule;
+Schedule Adversary::vary(Schedule schedule, const ScheduleSource& source) {
   std::vector<Schedule::Episode>& episodes = schedule.episodes;
   Schedule::Episode& some = episodes[1 + random_.below(episodes.size() - 1)];
   switch (random_.below(episodes.size() < most_episodes ? 4 : 2)) {
     case 0: some.seed = random_.next(); break;
-    case 1: some = tactic.source->draw_episode(random_); break;
-    default: episodes.push_back(tactic.source->draw_episode(random_));
+    case 1: some = source.draw_episode(random_); break;
+    default: episodes.push_back(source.draw_episode(random_));
   }
   return schedule;
 }

@@ -45,8 +45,7 @@ class Adversary {
  private:
   struct Kept {
     Schedule schedule;
-    std::size_t novelty = 0;
-    std::size_t uses = 0;
+    std::size_t variations_left = 0;  // After them, new schedules find more.
   };
   struct Tactic {
     std::shared_ptr<ScheduleSource> source;
@@ -56,7 +55,7 @@ class Adversary {
   };
 
   std::size_t add_new_behavior(const Outcome& outcome);
-  Schedule vary_best(Tactic& tactic);
+  Schedule vary(Schedule schedule, const ScheduleSource& source);
 
   Random random_;
   std::vector<Tactic> tactics_;

@@ -1,6 +1,7 @@
 #include "harness/assess/plan/program_storms.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "core/datagram_log.hpp"
@@ -28,6 +29,7 @@ ProgramStorms::ProgramStorms(const Outcome& observed, const Profile& profile,
   first_hold_ = std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at, 0s);
   observed_length_ = std::max<Duration>(record.ended_at - record.cluster.ready_at, 1s);
   if (!has_protocol_) add_points(record);
+  if (record.datagrams) add_streams(*record.datagrams);
   const Duration turn = (observed_length_ - first_hold_) / std::ssize(record.beliefs);
   const Duration lease = profile.type.lease_is_known && !profile.awaits_restart
                              ? std::min<Duration>(profile.type.lease, 1min)
@@ -75,6 +77,13 @@ void ProgramStorms::add_points(const Record& record) {
     if (point.recurs && !point.is_mirrored && (point.changes || point.follows_effect))
       target_.steps.push_back({point.name, observed_length_ / point.visits});
   }
+}
+
+void ProgramStorms::add_streams(const DatagramLog& log) {
+  std::map<std::pair<std::string, std::string>, std::int64_t> counts;
+  for (const SentDatagram& one : log.streamed) ++counts[{one.from, one.to}];
+  for (const auto& [link, count] : counts)
+    target_.streams.push_back({link.first, link.second, observed_length_ / count});
 }
 
 Adversary::Share ProgramStorms::share() const {

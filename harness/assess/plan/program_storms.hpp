@@ -33,6 +33,7 @@ class ProgramStorms {
  private:
   void add_nodes(const Outcome& observed, const Profile& profile);
   void add_points(const Record& record);
+  void add_streams(const DatagramLog& log);
 
   FaultSelection selection_;
   StormTarget target_;

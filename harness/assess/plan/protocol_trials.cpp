@@ -13,15 +13,21 @@ struct MessageFault {
   FaultKindId kind;
   Condition condition;
   std::uint64_t one_in = 2;  // of the messages, so that the lock still makes progress
+  /// In thirtieths of the lease. A message is held until its sender's next attempt, its next hold,
+  /// or the end of a lease. The first is drawn most often, and zero stands for a millisecond.
+  std::array<int, 4> delays{};
 };
 
 constexpr MessageFault faults_of_datagrams[] = {
-    {FaultKindId::duplicate_message, conditions::duplicates},
+    {FaultKindId::duplicate_message, conditions::duplicates, 2, {0, 5, 20, 36}},
     {FaultKindId::lose_message, conditions::lost_packets},
-    {FaultKindId::delay_message, conditions::reordering}};
+    {FaultKindId::delay_message, conditions::reordering, 2, {5, 5, 20, 36}}};
 constexpr MessageFault faults_of_streams[] = {
     {FaultKindId::lose_message, conditions::connection_reset, 4},
-    {FaultKindId::delay_message, conditions::message_delay.with(Stress::delay)}};
+    {FaultKindId::delay_message,
+     conditions::message_delay.with(Stress::delay),
+     3,
+     {36, 5, 20, 66}}};
 
 /// How often a kind of message was sent on each link.
 using Counts = std::map<std::pair<std::string, std::string>, std::uint32_t>;
@@ -92,17 +98,14 @@ class ProtocolTrials {
   void hit_messages(Scenario& scenario, const MessageFault& fault, const std::string& kind,
                     const Counts& counts) {
     constexpr std::int64_t most_messages_per_link = 48;
-    // A message is held until its sender's next attempt, its next hold, or the end of a lease.
-    const std::array<Duration, 4> delays{1ms, target_.lease / 6, target_.lease * 2 / 3,
-                                         target_.lease * 6 / 5};
     for (const auto& [link, count] : counts) {
       const std::int64_t expected = count * (scenario.duration / storms_.observed_length() + 1);
       for (std::int64_t n = 1; n <= std::min(expected, most_messages_per_link); ++n) {
         // The run repeats the observed one until its first fault, so at least that one hits.
         if (!scenario.faults.empty() && random_.below(fault.one_in) != fault.one_in - 1) continue;
-        const std::size_t shortest = fault.kind == FaultKindId::duplicate_message ? 0 : 1;
+        const std::size_t choice = random_.below(2) == 0 ? 0 : 1 + random_.below(3);
         const Duration delay =
-            random_.below(2) == 0 ? delays[shortest] : delays[1 + random_.below(delays.size() - 1)];
+            std::max<Duration>(target_.lease * fault.delays.at(choice) / 30, 1ms);
         scenario.faults.push_back(
             {.kind = std::string(name_of(fault.kind)),
              .targets = {link.first, link.second},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/datagram_log.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -22,6 +23,8 @@ constexpr auto hazard_types = std::to_array<HazardType>({
     {Hazard::loss, "packet-loss", conditions::lost_packets, conditions::lost_packets},
     {Hazard::duplicates, "duplicate", conditions::duplicates, conditions::duplicates},
     {Hazard::reordering, "reorder", conditions::reordering, conditions::reordering},
+    {Hazard::late_messages, "delay-message", conditions::message_delay.with(Stress::delay),
+     conditions::message_delay.with(Stress::delay)},
     {Hazard::slow_links, "message-delay", conditions::message_delay.with(Stress::delay),
      conditions::message_delay.with(Stress::delay)},
     {Hazard::resets, "connection-reset", conditions::connection_reset,
@@ -38,7 +41,7 @@ const HazardType& type_of(Hazard hazard) {
 
 /// Noise lasts for a whole storm, and the other hazards come as single events.
 bool is_noise(Hazard hazard) {
-  return hazard <= Hazard::reordering;
+  return hazard <= Hazard::late_messages;
 }
 
 Duration share_of_lease(const StormTarget& target, std::int64_t percent) {
@@ -138,6 +141,7 @@ bool Storm::is_possible(Hazard hazard) const {
   if (linked_.size() < 2 || (needs_datagrams && !target_.has_datagrams) ||
       !harmless_to(target_.lock, type.kind).empty())
     return false;
+  if (hazard == Hazard::late_messages && target_.streams.empty()) return false;
   // Clients that share only files have no links.
   const bool has_links = target_.has_datagrams || target_.has_connections;
   if (hazard <= Hazard::partitions && !has_links) return false;
@@ -155,6 +159,10 @@ void Storm::add_to(Trial& trial, Duration from, Duration to, Random random) cons
       events.push_back(hazard);
       continue;
     }
+    if (hazard == Hazard::late_messages) {
+      add_late_messages(trial, share, from, to, random);
+      continue;
+    }
     Fault noise = aim::fault_of(type_of(hazard).kind, linked_, to - from);
     noise.when = target_.trigger_at(from);
     noise.amount = random.between(share * 3 / 4, share * 5 / 4) / 1000 * 1000;
@@ -164,6 +172,24 @@ void Storm::add_to(Trial& trial, Duration from, Duration to, Random random) cons
   const auto gap = [&] { return random.between(0s, longest_gap_); };
   for (Duration at = from + gap() / 2; at < to && !events.empty(); at += gap())
     add_event(trial, random.pick(events), at, random);
+}
+
+/// A connection for each request lets such a message arrive after its sender's later ones.
+void Storm::add_late_messages(Trial& trial, std::int64_t share, Duration from, Duration to,
+                              Random& random) const {
+  constexpr std::int64_t most_messages_per_link = 200;
+  for (const StormTarget::Stream& stream : target_.streams) {
+    const std::int64_t first = from / stream.period + 1;
+    const std::int64_t last = std::min(to / stream.period, first + most_messages_per_link);
+    for (std::int64_t n = first; n <= last; ++n) {
+      // Each holds up its whole connection, so they are rarer than late datagrams.
+      if (!random.chance(static_cast<std::uint32_t>(share / 2))) continue;
+      Fault late = aim::fault_of(type_of(Hazard::late_messages).kind, {stream.from, stream.to});
+      late.when = {.step = std::string(message_step), .occurrence = static_cast<std::uint32_t>(n)};
+      late.amount = share_of_lease(target_, random.between(20, 250)).count();
+      add_fault(trial, std::move(late), type_of(Hazard::late_messages).at_client);
+    }
+  }
 }
 
 void Storm::add_event(Trial& trial, Hazard hazard, Duration at, Random& random) const {

@@ -21,6 +21,13 @@ struct StormTarget {
     Duration period{};  // between two visits
   };
 
+  /// A link whose connections have messages that a fault can wait for.
+  struct Stream {
+    std::string from;
+    std::string to;
+    Duration period{};  // between two messages
+  };
+
   std::string lock{};  // Scenario::lock
   std::vector<std::string> clients{};
   std::vector<std::string> servers{};  // A node that is both is only here.
@@ -28,6 +35,7 @@ struct StormTarget {
   std::vector<std::string> steady_servers{};
   /// If there are any, half of the faults of single clients wait for one.
   std::vector<Step> steps{};
+  std::vector<Stream> streams{};
   Duration lease{};                // Without one, this is the time of a few holds.
   Duration episode{};              // long enough for a dozen holds, and for a few leases
   bool waits_for_cluster = false;  // Times count from when it is ready.
@@ -42,6 +50,7 @@ enum class Hazard : std::uint8_t {
   loss,
   duplicates,
   reordering,
+  late_messages,  // on connections
   slow_links,
   resets,
   partitions,
@@ -70,6 +79,8 @@ class Storm {
   bool is_possible(Hazard hazard) const;
   std::vector<std::string> allowed(std::vector<std::string> nodes, const Condition& one) const;
   void add_hazard(Hazard hazard, Random& random);
+  void add_late_messages(Trial& trial, std::int64_t share, Duration from, Duration to,
+                         Random& random) const;
   void add_event(Trial& trial, Hazard hazard, Duration at, Random& random) const;
   void add_at_step(Trial& trial, Hazard hazard, Fault fault, Duration at, Random& random) const;
   void add_outage(Trial& trial, Hazard hazard, Fault fault, Random& random) const;

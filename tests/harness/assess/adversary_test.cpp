@@ -48,7 +48,7 @@ class AdversaryRounds : public testing::Test {
 TEST_F(AdversaryRounds, VaryTheScheduleThatReachedANewPattern) {
   const auto [first, second] = rounds_with(2);
   const std::vector<Trial> variants = with_seed_of(first.back(), second);
-  EXPECT_GT(variants.size(), second.size() / 2);
+  EXPECT_EQ(variants.size(), 2U) << "one new pattern is worth two variations";
   for (const Trial& variant : variants) {
     EXPECT_EQ(variant.scenario.faults.front(), first.back().scenario.faults.front());
     EXPECT_NE(variant.scenario.faults, first.back().scenario.faults);

@@ -65,6 +65,13 @@ TEST(Storm, KeepsTheGuaranteesOfTcp) {
   EXPECT_THAT(mixtures, Not(Contains(Contains(testing::AnyOf("duplicate", "reorder")))));
 }
 
+TEST(Storm, HoldsBackSingleMessagesOfTheStreamsThatItKnows) {
+  StormTarget target = three_acceptors();
+  EXPECT_THAT(mixtures_of(target), Not(Contains(Contains("delay-message"))));
+  target.streams = {{"client-1", "acceptor-1", 1s}};
+  EXPECT_THAT(mixtures_of(target), Contains(Contains("delay-message")));
+}
+
 TEST(Storm, HasOnlyTheSelectedFaults) {
   EXPECT_THAT(mixtures_of(three_acceptors(), selection_of("duplicate")),
               ElementsAre(ElementsAre("duplicate")));
