@@ -38,7 +38,28 @@ std::vector<MessageWord> words_of_message(std::string_view text) {
   return words;
 }
 
+/// Returns the size of a number at the start that counts the bytes after it, or zero.
+std::size_t size_of_length(std::string_view bytes) {
+  for (const std::size_t size : {4U, 2U}) {
+    std::size_t big_endian = 0;
+    std::size_t little_endian = 0;
+    for (std::size_t i = 0; i < size && size < bytes.size(); ++i) {
+      big_endian = big_endian << 8 | static_cast<unsigned char>(bytes[i]);
+      little_endian |= std::size_t{static_cast<unsigned char>(bytes[i])} << (8 * i);
+    }
+    const std::size_t length = std::min(big_endian, little_endian);
+    if (length > 0 && length + size <= bytes.size()) return size;
+  }
+  return 0;
+}
+
 }  // namespace
+
+std::string_view first_message_of(std::string_view bytes) {
+  bytes = bytes.substr(0, 4096);  // No two letters of a text are such a small number.
+  bytes.remove_prefix(size_of_length(bytes));
+  return bytes.substr(0, std::min<std::size_t>(bytes.find('\n', 1), 200));
+}
 
 std::string kind_of_message(std::string_view text) {
   const auto is_control = [](unsigned char c) { return c < '\t' || (c > '\r' && c < ' '); };

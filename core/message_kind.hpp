@@ -11,4 +11,8 @@ namespace lockstep {
 /// byte.
 std::string kind_of_message(std::string_view text);
 
+/// One write to a connection may have several messages. Returns the beginning of the first one,
+/// which follows its length or ends with its line.
+std::string_view first_message_of(std::string_view bytes);
+
 }  // namespace lockstep

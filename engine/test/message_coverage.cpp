@@ -23,7 +23,12 @@ std::string kinds_of_messages(const assess::TestEvidence& evidence) {
     kinds_by_faults[faults_of_kind(faults)].push_back('"' + kind + '"');
   std::vector<std::string> clauses;
   clauses.reserve(kinds_by_faults.size());
-  for (const auto& [faults, kinds] : kinds_by_faults) {
+  for (auto& [faults, kinds] : kinds_by_faults) {
+    constexpr std::size_t most_named_kinds = 16;
+    if (const std::size_t count = kinds.size(); count > most_named_kinds + 1) {
+      kinds.resize(most_named_kinds);
+      kinds.push_back(counted(count - most_named_kinds, "other kind"));
+    }
     clauses.push_back(
         fmt::format("{} {} {}", listed(kinds), kinds.size() == 1 ? "was" : "were", faults));
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/cut.hpp"
+#include "core/message_kind.hpp"
 #include "core/point.hpp"
 #include "core/scenario.hpp"
 #include "formats/protocols/conversation.hpp"
@@ -140,12 +141,10 @@ void WorkerCluster::add_to_log(const programs::Line& line) {
   logs_[line.env.name()] += fmt::format("{} {}\n", to_text(now()), line.text);
 }
 
-/// One write to a connection may have several messages, of which the first one counts.
 std::string WorkerCluster::public_text_of(const Frame& frame) const {
-  constexpr std::size_t examined_bytes = 200;
   const std::string* const bytes = programs::bytes_in(frame);
-  if (bytes == nullptr) return mask_.in_text(frame->describe());
-  return mask_.in_text(bytes->substr(0, std::min(bytes->find('\n', 1), examined_bytes)));
+  return mask_.in_text(bytes == nullptr ? frame->describe()
+                                        : std::string(first_message_of(*bytes)));
 }
 
 std::vector<NodeLog> WorkerCluster::logs() const {

@@ -27,5 +27,13 @@ TEST(MessageKind, OfABinaryMessageIsItsFirstByte) {
   EXPECT_EQ(kind_of_message(std::string("\x82\0\0\x07", 4)), "0x82");
 }
 
+TEST(MessageKind, OfAWriteIsThatOfItsFirstLineOrOfWhatFollowsItsLength) {
+  using namespace std::string_view_literals;
+  EXPECT_EQ(first_message_of("vote 7\nping 8\n"), "vote 7");
+  EXPECT_EQ(first_message_of("\0\0\0\6vote 7"sv), "vote 7");
+  EXPECT_EQ(first_message_of("\6\0\0\0vote 7"sv), "vote 7");
+  EXPECT_EQ(first_message_of("\0\6vote 7"sv), "vote 7");
+}
+
 }  // namespace
 }  // namespace lockstep
