@@ -33,8 +33,8 @@ constexpr std::uint64_t event_limit_of(const Bounds& bounds) {
 Outcome run_by_origin(const Scenario& scenario, const Bounds& bounds = {},
                       const RunOptions& options = {});
 
-/// For a run that is shown. It is always repeated, unless `options` name a property. A plugin's code
-/// runs in this process too, once it has ended well in a new child.
+/// For a run that is shown. It is always repeated, unless `options` name a property. A plugin's
+/// code runs in this process too, once it has ended well in a new child.
 Outcome watched_run(const Scenario& scenario, const RunOptions& options = {},
                     const Bounds& bounds = {});
 

@@ -51,7 +51,7 @@ struct SweepOptions {
   std::function<bool(const SweepResult&)> enough{};
   /// Whether a run's faults met a hold; by default, whether one was in force during a belief.
   std::function<bool(const Outcome&)> met{};
-  Bounds bounds{};                           // of each run
+  Bounds bounds{};                                 // of each run
   const std::atomic<bool>* interrupted = nullptr;  // end soon, and keep what is there
   bool count_states = false;                 // SweepResult::states
   /// Called with each whole Outcome, from several threads: what RunDone::note is to be.

@@ -12,8 +12,8 @@
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
 #include "checker/usage/foreign_release.hpp"
-#include "core/fault_kinds.hpp"
 #include "core/datagram_log.hpp"
+#include "core/fault_kinds.hpp"
 
 namespace lockstep {
 namespace {
@@ -61,8 +61,8 @@ std::int64_t sender(const Record& record, const ServiceEvent& released) {
   const bool was_never_held =
       !released.owner.empty() &&
       std::ranges::count(record.beliefs, released.owner, &Belief::owner) == 0;
-  const bool is_late =
-      has_called_release(record, released.holder, released) || (has_datagrams(record) && was_never_held);
+  const bool is_late = has_called_release(record, released.holder, released) ||
+                       (has_datagrams(record) && was_never_held);
   return is_late ? released.holder : released.by;
 }
 

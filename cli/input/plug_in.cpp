@@ -10,8 +10,8 @@
 #include "formats/history/detect.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/plugin_flags.hpp"
-#include "include/lockstep/plugin.hpp"
 #include "harness/isolation/plugin_variables.hpp"
+#include "include/lockstep/plugin.hpp"
 
 namespace lockstep {
 namespace {

@@ -156,7 +156,7 @@ ChildReply reply_to(const ChildRequest& request, const Bounds& bounds, bool is_f
   ChildReply reply{run(request.scenario, options)};
   Outcome& outcome = reply.outcome;
   if (outcome.failure == std::bad_alloc().what()) return {out_of_memory(bounds)};
-  std::optional<std::string> settled = variables_of_plugins();
+  const std::optional<std::string> settled = variables_of_plugins();
   if (!is_first && settled == before) {
     reply.can_go_on = outcome.failure.empty();
   } else if (!options.reseed) {

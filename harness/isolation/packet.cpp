@@ -55,7 +55,8 @@ void serialize(Archive& archive, Fault& fault) {
 
 template <class Archive>
 void serialize(Archive& archive, NetworkProfile& network) {
-  auto& [latency_min, latency_max, tail, tail_max, loss, duplicates, reordering, reorder_by] = network;
+  auto& [latency_min, latency_max, tail, tail_max, loss, duplicates, reordering, reorder_by] =
+      network;
   archive(latency_min, latency_max, tail, tail_max, loss, duplicates, reordering, reorder_by);
 }
 
@@ -85,8 +86,10 @@ void serialize(Archive& archive, Reseed& reseed) {
 
 template <class Archive>
 void serialize(Archive& archive, ChildRequest& request) {
-  auto& [lock, lock_settings, workload, workload_settings, resource, clients, duration, seed, network, step_max, faults, programs] = request.scenario;
-  archive(lock, lock_settings, workload, workload_settings, resource, clients, duration, seed, network, step_max, faults);
+  auto& [lock, lock_settings, workload, workload_settings, resource, clients, duration, seed,
+         network, step_max, faults, programs] = request.scenario;
+  archive(lock, lock_settings, workload, workload_settings, resource, clients, duration, seed,
+          network, step_max, faults);
   RunOptions& options = request.options;
   archive(options.judge, options.property, options.reseed, options.horizon);
 }
@@ -105,8 +108,10 @@ void serialize(Archive& archive, Op& op) {
 
 template <class Archive>
 void serialize(Archive& archive, Belief& belief) {
-  auto& [process, lock, owner, token, section, op, from, to, end, shared, holder, has_deadline, permits] = belief;
-  archive(process, lock, owner, token, section, op, from, to, end, shared, holder, has_deadline, permits);
+  auto& [process, lock, owner, token, section, op, from, to, end, shared, holder, has_deadline,
+         permits] = belief;
+  archive(process, lock, owner, token, section, op, from, to, end, shared, holder, has_deadline,
+          permits);
 }
 
 template <class Archive>
@@ -159,14 +164,20 @@ void serialize(Archive& archive, TurnedAwaySpan& span) {
 
 template <class Archive>
 void serialize(Archive& archive, SentDatagram& sent) {
-  auto& [at, from, to, kind, occurrence, fingerprint, transit, transit_of_copy, is_late, met_partition] = sent;
-  archive(at, from, to, kind, occurrence, fingerprint, transit, transit_of_copy, is_late, met_partition);
+  auto& [at, from, to, kind, occurrence, fingerprint, transit, transit_of_copy, is_late,
+         met_partition] = sent;
+  archive(at, from, to, kind, occurrence, fingerprint, transit, transit_of_copy, is_late,
+          met_partition);
 }
 
 template <class Archive>
 void serialize(Archive& archive, Record& record) {
-  auto& [history, beliefs, service, quorum, queue, queue_is_told, resource, faults, nodes, leaders, turned_away, processes, healed_at, ended_at, grants_expire, suspected_waits, claims, grant_timeout, application, cluster, events, starvation, permit_leak, were_permits_counted, datagrams] = record;
-  archive(history, beliefs, service, quorum, queue, queue_is_told, resource, faults, nodes, leaders, turned_away, processes, healed_at, ended_at, grants_expire, grant_timeout);
+  auto& [history, beliefs, service, quorum, queue, queue_is_told, resource, faults, nodes, leaders,
+         turned_away, processes, healed_at, ended_at, grants_expire, suspected_waits, claims,
+         grant_timeout, application, cluster, events, starvation, permit_leak, were_permits_counted,
+         datagrams] = record;
+  archive(history, beliefs, service, quorum, queue, queue_is_told, resource, faults, nodes, leaders,
+          turned_away, processes, healed_at, ended_at, grants_expire, grant_timeout);
   static_assert(std::is_trivially_copyable_v<Claims>);
   archive(cereal::binary_data(&claims, sizeof(claims)));
   if constexpr (Archive::is_loading::value) {

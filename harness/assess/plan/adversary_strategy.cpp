@@ -27,7 +27,10 @@ class AdversarySeeker final : public Seeker {
     if (options_.faults.empty()) return;
     assess::FaultSelection selection{.is_all = uses_default_faults(options_) ||
                                                options_.faults == fallback_faults(options_.base)};
-    for (const std::string& name : options_.faults) selection.add(name);
+    // For a test, that name stands for the pauses that can lead to a late release.
+    for (const std::string& name : options_.faults) {
+      if (name != name_of(FaultId::late_release)) selection.add(name);
+    }
     DrawOptions options = options_;
     if (options.base_of) options.base = options.base_of(options.base.seed);
     options.base.seed = 1;  // A sweep of one seed must repeat that seed's run of a longer sweep.

@@ -35,14 +35,26 @@ DrawOptions options_with_fault(const std::string& lock, const std::string& fault
 FaultShapes shapes_in_sweeps(const std::string& fault) {
   FaultShapes shapes;
   for (const Strategy& strategy : all_strategies()) {
-    // A storm delays the messages of any link.
-    if (strategy.name == "adversary" && fault == "message-delay") continue;
+    if (strategy.name == "adversary") continue;  // One fault of a storm hits several nodes.
     const auto seeker = strategy.begin(options_with_fault("raft-lock", fault));
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       for (const Fault& one : seeker->next(seed).faults) shapes.insert(shape_of_fault(one));
     }
   }
   return shapes;
+}
+
+TEST(NamedFaults, TheAdversarySparesTheNodesThatTheNameLeavesOut) {
+  for (const auto& [fault, spared] :
+       {std::pair("client-crash", " server"), std::pair("pause", " server"),
+        std::pair("server-restart", " client"), std::pair("server-partition", " client"),
+        std::pair("late-release", "pause")}) {
+    const auto seeker = find_strategy("adversary")->begin(options_with_fault("raft-lock", fault));
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+      for (const Fault& one : seeker->next(seed).faults)
+        EXPECT_THAT(shape_of_fault(one), testing::Not(testing::HasSubstr(spared))) << fault;
+    }
+  }
 }
 
 TEST(NamedFaults, EachStrategyHitsOnlyTheNodesThatTheNameSays) {

@@ -258,6 +258,14 @@ TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
   }
 }
 
+TEST(Classifier, AStormOnBuiltInServersBlamesNoLockForAStall) {
+  FailedRun run("deadlock-freedom");
+  Trial storm{.scenario = run.outcome().scenario, .conditions = {conditions::storm}};
+  EXPECT_EQ(classify(run.outcome(), storm, {}).value().id, "stuck-lock");
+  storm.reports_risks = false;
+  EXPECT_FALSE(classify(run.outcome(), storm, {}));
+}
+
 TEST(Classifier, ALockThatIsStuckAfterARealServerLostItsDiskIsARisk) {
   EXPECT_EQ(FailedRun("deadlock-freedom")
                 .after(fault("state-loss", "db-1", 1s))
