@@ -13,6 +13,11 @@ namespace lockstep {
 
 namespace {
 
+bool must_stop(const ShrinkOptions& options) {
+  return (options.out_of_time && options.out_of_time()) ||
+         (options.interrupted != nullptr && *options.interrupted);
+}
+
 /// Noise on the network would stay as it is, and explain nothing.
 Scenario with_few_messages(const Scenario& found, const ShrinkOptions& options) {
   if (!uses_real_programs(found) && !needs_plug_in(found)) return found;
@@ -27,9 +32,7 @@ Scenario with_few_messages(const Scenario& found, const ShrinkOptions& options) 
     return *at - best.record.cluster.ready_at;
   };
   const auto keep = [&](const Scenario& candidate) {
-    if ((options.out_of_time && options.out_of_time()) ||
-        (options.interrupted != nullptr && *options.interrupted))
-      return false;
+    if (must_stop(options)) return false;
     Outcome outcome = watched_run(candidate, {.property = property});
     if (violation_of(outcome, property) == nullptr || !outcome.failure.empty()) return false;
     best = std::move(outcome);
@@ -45,7 +48,7 @@ Scenario with_few_messages(const Scenario& found, const ShrinkOptions& options) 
 std::optional<ShrunkRun> shrink_run(const Scenario& found, const ShrinkOptions& options) {
   const auto small = shrink(with_few_messages(found, options), options);
   if (!small) return std::nullopt;
-  if (options.out_of_time && options.out_of_time()) return ShrunkRun{found, *small, {}};
+  if (must_stop(options)) return ShrunkRun{found, *small, {}};
   return ShrunkRun{found, *small, thresholds_of(small->scenario, small->property)};
 }
 

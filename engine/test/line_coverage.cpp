@@ -115,7 +115,7 @@ Fact measure_line_coverage(const std::vector<Scenario>& runs, const Bounds& boun
                                      .inspection = &inspection})
                     .logs;
     });
-    if (should_stop()) return {};
+    if (should_stop()) return {"Lines", "their coverage was not measured, because the time ended"};
     for (const std::vector<NodeLog>& of_run : logs) {
       for (const NodeLog& log : of_run) coverage.add_log(log.text);
     }

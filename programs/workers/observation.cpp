@@ -6,6 +6,7 @@
 #include <ranges>
 #include <utility>
 
+#include "checker/usage/peers.hpp"
 #include "core/cut.hpp"
 #include "core/message_kind.hpp"
 #include "core/point.hpp"
@@ -308,8 +309,12 @@ void WorkerCluster::find_starved_client(Duration liveness_bound) {
     return !client.wanted_lock.empty() && client.wanted_since <= long_ago &&
            locks::acquired_after_faults(host_->record, client.wanted_lock);
   });
-  starved_ = starvation_.check(*world_, checks_all ? healed : long_ago, settings.duration("lease"),
-                               liveness_bound, [this] { return undecided().empty(); });
+  // The check stops the rivals, and peers need each other to get the lock.
+  if (!uses_datagrams_ && std::ranges::none_of(events_.log().connections, is_between_peers)) {
+    starved_ =
+        starvation_.check(*world_, checks_all ? healed : long_ago, settings.duration("lease"),
+                          liveness_bound, [this] { return undecided().empty(); });
+  }
   if (starved_ || overtaken == clients.end()) return;
   problems_.warnings.push_back(
       fmt::format("the lock may be unfair: {} waited for {} from {} s until the faults ended, "

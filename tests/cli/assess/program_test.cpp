@@ -96,6 +96,36 @@ TEST_F(TestOfProgram, SLOW_EachKindOfMessageBetweenPeersOnTcpIsDelayedAndReset) 
           "\"type request\"[ \n]+were[ \n]+lost[ \n]+in[ \n]+a[ \n]+reset[ \n]+and[ \n]+delayed"));
 }
 
+TEST_F(TestOfProgram, PeersThatNeedEachOthersVotesAreNotStoppedToLookForStarvation) {
+  const std::string peer = file("peer.py", R"(
+import os, select, socket, time
+peers = os.environ["LOCKSTEP_PEERS"].split(",")
+link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+link.bind(("", 7000))
+def serve(seconds, answer):
+    end, replies = time.monotonic() + seconds, set()
+    while select.select([link], [], [], max(end - time.monotonic(), 0))[0]:
+        data, sender = link.recvfrom(99)
+        if data == b"ask": link.sendto(answer, sender)
+        elif data == b"grant": replies.add(sender)
+    return replies
+while True:
+    serve(0.1 + os.urandom(1)[0] / 500, b"grant")
+    print('{"wants": "job"}', flush=True)
+    for one in peers: link.sendto(b"ask", (one, 7000))
+    if len(serve(0.05, b"busy")) < len(peers):
+        print('{"failed": "job"}', flush=True)
+        continue
+    print('{"holds": "job"}', flush=True)
+    serve(1, b"busy")
+    print('{"releases": "job"}', flush=True)
+)");
+  const nlohmann::json result =
+      run_json({"test", "/usr/bin/python3 -S " + peer, "--service", "none", "--faults", "none",
+                "--runs", "1", "--findings", "none"});
+  EXPECT_EQ(result.at("status"), "pass") << result.dump(2);
+}
+
 TEST_F(TestOfProgram, SLOW_ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   const nlohmann::json result = test_worker("");
   EXPECT_EQ(result.at("status"), "risk") << result.dump(2);
