@@ -78,4 +78,28 @@ std::optional<Starvation> StarvationCheck::check(sim::World& world, WorldTime cu
   return starvation;
 }
 
+std::optional<Starvation> StarvationCheck::check_peers(
+    sim::World& world, WorldTime cutoff, Duration bound,
+    const std::function<bool()>& may_go_on) const {
+  const WorldTime begin = world.now();
+  for (; may_go_on(); world.run_until(world.now() + 50ms)) {
+    const std::vector<Suspect> waiting = suspects(world, cutoff);
+    const auto blocked = std::ranges::find_if(waiting, [&](const Suspect& one) {
+      const WatchedLock::Waiter& waiter = watch_.locks().at(one.first).waiters.at(one.second);
+      return waiter.is_in_attempt && waiter.last_attempt <= begin;
+    });
+    if (blocked == waiting.end()) break;
+    if (world.now() - begin <= bound) continue;
+    const WatchedLock& lock = watch_.locks().at(blocked->first);
+    if (!lock.is_free && lock.last_release < begin + bound / 2) break;  // A leader may keep it.
+    return Starvation{world.node(blocked->second).name(),
+                      blocked->first.lock,
+                      lock.waiters.at(blocked->second).since,
+                      "",
+                      begin,
+                      world.now()};
+  }
+  return std::nullopt;
+}
+
 }  // namespace lockstep::locks

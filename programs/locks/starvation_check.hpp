@@ -32,6 +32,10 @@ class StarvationCheck {
   /// that a hold may take, and `bound` the longest that a client may need to get a free lock.
   std::optional<Starvation> check(sim::World& world, WorldTime cutoff, Duration lease,
                                   Duration bound, const std::function<bool()>& may_go_on);
+  /// Peers need each other to get the lock, so this stops nobody. Only a single attempt that never
+  /// returns counts, because repeated ones may just be unlucky.
+  std::optional<Starvation> check_peers(sim::World& world, WorldTime cutoff, Duration bound,
+                                        const std::function<bool()>& may_go_on) const;
 
  private:
   using Suspect = std::pair<LockWatch::Name, NodeId>;

@@ -309,12 +309,13 @@ void WorkerCluster::find_starved_client(Duration liveness_bound) {
     return !client.wanted_lock.empty() && client.wanted_since <= long_ago &&
            locks::acquired_after_faults(host_->record, client.wanted_lock);
   });
-  // The check stops the rivals, and peers need each other to get the lock.
-  if (!uses_datagrams_ && std::ranges::none_of(events_.log().connections, is_between_peers)) {
-    starved_ =
-        starvation_.check(*world_, checks_all ? healed : long_ago, settings.duration("lease"),
-                          liveness_bound, [this] { return undecided().empty(); });
-  }
+  const WorldTime cutoff = checks_all ? healed : long_ago;
+  const auto may_go_on = [this] { return undecided().empty(); };
+  const bool are_peers =
+      uses_datagrams_ || std::ranges::any_of(events_.log().connections, is_between_peers);
+  starved_ = are_peers ? starvation_.check_peers(*world_, cutoff, liveness_bound, may_go_on)
+                       : starvation_.check(*world_, cutoff, settings.duration("lease"),
+                                           liveness_bound, may_go_on);
   if (starved_ || overtaken == clients.end()) return;
   problems_.warnings.push_back(
       fmt::format("the lock may be unfair: {} waited for {} from {} s until the faults ended, "
