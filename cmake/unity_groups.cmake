@@ -211,6 +211,6 @@ lockstep_unity_group(programs/deployment/directed conductor changed_data checked
 lockstep_unity_group(programs/deployment/directed/stores mysql_store mysql_tables postgres_store
   redis_store sql_store)
 lockstep_unity_group(tests/programs copies/copies_test copies/runtimes_test)
-lockstep_unity_group(harness/assess plan/storm plan/storm_source plan/program_storms
+lockstep_unity_group(harness/assess plan/storm plan/storm_source plan/program_storms plan/model_storms
   plan/protocol_trials plan/adversary plan/adversary_strategy experiments/storm_shrinking)
 lockstep_unity_group(findings diagnosis/cause/datagram_cause diagnosis/cause/acquisition)

@@ -116,7 +116,7 @@ struct SuspectedWait {
   std::string sign;  // what shows it: "kept trying to acquire the Redis key job"
 };
 
-/// A real program that did not get a free lock, although its rivals had been stopped.
+/// A real program that did not get a lock.
 struct Starvation {
   std::string client;
   std::string lock;
@@ -125,6 +125,8 @@ struct Starvation {
   WorldTime released{};  // by the last holder, after which no other client competed
   WorldTime until{};
   bool kept_trying = false;  // Otherwise one attempt never returned.
+  /// Peers are not. Then there is no `last_holder`, and `released` is when the check began.
+  bool were_rivals_stopped = true;
 };
 
 /// After all faults, a real program's semaphore admitted fewer holders than it has permits.

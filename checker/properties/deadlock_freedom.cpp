@@ -448,7 +448,7 @@ Verdict starved(const Starvation& wait) {
                   {wait.released, wait.last_holder, "releases " + wait.lock + ", and is stopped"},
                   {wait.until, wait.client, wait.kept_trying ? "is still refused" : "still waits"}},
       .at = wait.until};
-  if (wait.last_holder.empty()) {  // Peers are not stopped.
+  if (!wait.were_rivals_stopped) {
     verdict.explanation =
         fmt::format("{} never got {}: its attempt was still open {} after all faults had ended",
                     wait.client, wait.lock, to_text(wait.until - wait.released));

@@ -92,12 +92,13 @@ std::optional<Starvation> StarvationCheck::check_peers(
     if (world.now() - begin <= bound) continue;
     const WatchedLock& lock = watch_.locks().at(blocked->first);
     if (!lock.is_free && lock.last_release < begin + bound / 2) break;  // A leader may keep it.
-    return Starvation{world.node(blocked->second).name(),
-                      blocked->first.lock,
-                      lock.waiters.at(blocked->second).since,
-                      "",
-                      begin,
-                      world.now()};
+    return Starvation{.client = world.node(blocked->second).name(),
+                      .lock = blocked->first.lock,
+                      .since = lock.waiters.at(blocked->second).since,
+                      .last_holder = {},
+                      .released = begin,
+                      .until = world.now(),
+                      .were_rivals_stopped = false};
   }
   return std::nullopt;
 }

@@ -311,8 +311,11 @@ void WorkerCluster::find_starved_client(Duration liveness_bound) {
   });
   const WorldTime cutoff = checks_all ? healed : long_ago;
   const auto may_go_on = [this] { return undecided().empty(); };
+  // Replicas that take a lock in a store do not need each other for that, even if they talk.
+  const EventLog& log = events_.log();
   const bool are_peers =
-      uses_datagrams_ || std::ranges::any_of(events_.log().connections, is_between_peers);
+      (uses_datagrams_ || std::ranges::any_of(log.connections, is_between_peers)) &&
+      std::ranges::all_of(log.events, [](const Event& one) { return one.locks.empty(); });
   starved_ = are_peers ? starvation_.check_peers(*world_, cutoff, liveness_bound, may_go_on)
                        : starvation_.check(*world_, cutoff, settings.duration("lease"),
                                            liveness_bound, may_go_on);

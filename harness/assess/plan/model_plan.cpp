@@ -1,16 +1,16 @@
 #include <algorithm>
 #include <array>
-#include <limits>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 
 #include "backends/backend.hpp"
 #include "core/fault_kinds.hpp"
-#include "harness/assess/plan/adversary.hpp"
 #include "harness/assess/plan/model_injections.hpp"
+#include "harness/assess/plan/model_storms.hpp"
 #include "harness/assess/plan/plan.hpp"
-#include "harness/assess/plan/storm_source.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
@@ -30,11 +30,6 @@ constexpr std::uint64_t last_plain_round = 3;
 
 /// A plan needs these to try every condition once.
 constexpr std::uint64_t required_rounds = 2;
-
-constexpr std::int64_t leases_per_episode = 8;
-// The storms of each round. The other trials know little about a plugin's own protocol.
-constexpr std::size_t storms_of_protocol = 48;
-constexpr std::size_t storms_of_others = 8;
 
 using conditions::acquire_timeouts;
 using conditions::contention;
@@ -132,7 +127,7 @@ class ModelPlan final : public Plan {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
       if (round_ == 1) prepare_storms();
-      if (has_own_protocol()) add_single_hazards(trials);
+      std::ranges::move(storms_->single_hazards(seed_), std::back_inserter(trials));
       if (round_ == 1) {
         const std::vector<Trial> alone = trials_without_other_faults(trials);
         add_matrix_runs(trials);
@@ -150,7 +145,7 @@ class ModelPlan final : public Plan {
       });
     }
     // A quick test of a lock on built-in servers ends before its first storm.
-    if (!adversary_.is_empty() && (has_own_protocol() || round_ > required_rounds))
+    if (!adversary_.is_empty() && (storms_->has_own_protocol() || round_ > required_rounds))
       std::ranges::move(adversary_.next_round(), std::back_inserter(trials));
     return trials;
   }
@@ -221,7 +216,7 @@ class ModelPlan final : public Plan {
 
   LockType type() const override { return type_; }
   SearchNovelty storms() const override { return adversary_.novelty_of_storms(); }
-  const StormSource* storm_source() const override { return storms_.get(); }
+  const StormSource* storm_source() const override { return storms_ ? storms_->source() : nullptr; }
 
   bool is_complete() const override { return round_ >= required_rounds; }
 
@@ -232,6 +227,9 @@ class ModelPlan final : public Plan {
       if (!was_possible) names.push_back(name + " (the settings rule it out)");
     }
     names.insert(names.end(), unselected_pairs_.begin(), unselected_pairs_.end());
+    if (storms().runs > 0 && !needs_plug_in(options_.base))
+      names.emplace_back(
+          "a stuck lock after a storm (lockstep sweep --strategy adversary has that)");
     names.emplace_back("an operator who deletes the lock");
     return names;
   }
@@ -275,33 +273,11 @@ class ModelPlan final : public Plan {
     return all;
   }
 
-  bool has_own_protocol() const { return has_datagrams_ || has_own_servers(backend_); }
-
   void prepare_storms() {
-    const NodeNames names = node_names(options_.base);
-    target_ = {.lock = options_.base.lock,
-               .clients = names.clients,
-               .servers = names.servers,
-               .lease = type_.lease,
-               .episode = leases_per_episode * type_.lease,
-               .has_datagrams = has_datagrams_,
-               .has_connections = !has_datagrams_ && !names.servers.empty()};
-    const Duration turn = length_of_probes_ / std::max<std::int64_t>(holds_of_probes_, 1);
-    for (const char* step : {"granted", "read", "checked", "wrote", "releasing"}) {
-      if (!has_own_protocol()) target_.steps.push_back({step, turn});
-    }
-    if (Storm(target_, selection_, {}).is_empty()) return;
-    const auto make_storm = [this](std::uint64_t seed, const auto& add_faults) {
-      Trial trial = storm_with(seed, add_faults);
-      trial.reports_risks = has_own_protocol();
-      return trial;
-    };
-    storms_ = std::make_shared<StormSource>(target_, selection_, options_.base.seed, make_storm);
-    // A narrower test must make no run that the whole test lacks, unless it needs the storms.
-    if (!selection_.is_all && !has_own_protocol()) return;
-    adversary_.add(storms_,
-                   {.round_size = has_own_protocol() ? storms_of_protocol : storms_of_others,
-                    .rounds = std::numeric_limits<std::size_t>::max()});
+    const Duration time_per_hold = length_of_probes_ / std::max<std::int64_t>(holds_of_probes_, 1);
+    storms_.emplace(options_.base, ModelPace{type_.lease, time_per_hold, has_datagrams_},
+                    selection_, std::bind_front(&ModelPlan::storm_with, this));
+    storms_->join(adversary_);
   }
 
   Trial storm_with(std::uint64_t seed, const std::function<void(Trial&)>& add_faults) const {
@@ -312,34 +288,12 @@ class ModelPlan final : public Plan {
     if (!is_given("operations"))
       aim::put_if_there(scenario.workload_settings, "operations", std::int64_t{0});
     scenario.clients = options_.base.clients;
-    scenario.duration = target_.episode * std::int64_t{episodes_per_storm};
     trial.conditions.clear();
     add_faults(trial);
     if (is_given("duration")) scenario.duration = options_.base.duration;
     trial.conditions = with_assumptions(std::move(trial.conditions));
     trial.conditions.push_back(conditions::storm);
     return with_implied_conditions(std::move(trial));
-  }
-
-  /// Each round has these faults alone too, so that each counts as tested.
-  void add_single_hazards(std::vector<Trial>& trials) {
-    const auto add = [&](const std::function<void(Trial&)>& add_faults) {
-      Trial trial = storm_with(seed_++, add_faults);
-      if (!trial.scenario.faults.empty()) trials.push_back(std::move(trial));
-    };
-    for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
-      Random random(seed_, "storm");
-      for (const Hazard hazard : {Hazard::duplicates, Hazard::reordering}) {
-        add([&](Trial& trial) {
-          Storm(target_, selection_, random.fork(1), hazard)
-              .add_to(trial, 0s, trial.scenario.duration, random);
-        });
-      }
-      add([&](Trial& trial) {
-        const Duration at = random.between(type_.lease, trial.scenario.duration / 2);
-        add_blackout(trial, target_, selection_, target_.trigger_at(at), type_.lease / 10);
-      });
-    }
   }
 
   /// A holder that is paused beyond its lease shows whether it has a deadline of its own.
@@ -505,8 +459,7 @@ class ModelPlan final : public Plan {
   std::uint64_t events_of_probes_ = 0;
   std::int64_t holds_of_probes_ = 0;
   Duration length_of_probes_{};
-  StormTarget target_;
-  std::shared_ptr<StormSource> storms_;
+  std::optional<ModelStorms> storms_;
   Adversary adversary_{seed_};
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
   std::set<std::string> unselected_pairs_;    // of faults that are never tried alone

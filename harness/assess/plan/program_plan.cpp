@@ -234,6 +234,8 @@ class ProgramPlan final : public Plan {
       names.emplace_back("leaked permits (counting them would break the invariants)");
     if (observed_ && observed_->scenario.programs.turns == LockTurns::once)
       names.emplace_back("a stuck lock, and a second run of the job (turns=once)");
+    if (observed_ && has_peers(observed_->record) && profile_.lock_stores.empty())
+      names.emplace_back("a peer that starves because all its attempts are refused");
     if (storms_ && !storms_->left_out().empty()) names.push_back(storms_->left_out());
     if (!rivals_.empty()) names.emplace_back("faults while loads with unrelated data are busy too");
     constexpr int most_named_keys = 3;

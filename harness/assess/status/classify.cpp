@@ -145,9 +145,9 @@ class Classifier {
         was_renewed_by_waiter(record_, *verdict))
       return nullptr;
     if (rule.property == "deadlock-freedom") {
-      // A storm can stall a correct lock by way of its built-in service, as dead waiters do to
-      // Redisson's fair lock.
-      if (!type_.is_program && trial_.is_storm() && !trial_.reports_risks) return nullptr;
+      // The time limit of a built-in lock allows for only a few faults, such as one dead waiter.
+      if (!type_.is_program && trial_.is_storm() && !needs_plug_in(outcome_.scenario))
+        return nullptr;
       return verdict->breach.kind != BreachKind::starvation && awaits_expiry(record_) ? nullptr
                                                                                       : verdict;
     }

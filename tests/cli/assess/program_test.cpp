@@ -84,6 +84,29 @@ TEST_F(TestOfProgram, SLOW_AWholeTestHasStormsAndListsTheLinesThatNeverRan) {
   EXPECT_THAT(ran.out, testing::ContainsRegex("Never ran[^:]*worker.py:2[ \n]+\\(measured"));
 }
 
+TEST_F(TestOfProgram, SLOW_TheLinesOfANodeProgramThatNeverRanAreListed) {
+  if (!std::filesystem::exists("/usr/bin/node")) GTEST_SKIP() << "needs Debian's nodejs";
+  const std::string worker = file("worker.js", R"(function unused() {
+  return 1;
+}
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const call = (command) => new Promise((resolve) => {
+  const link = require("net").connect(6379, "redis", () => link.write(command + "\r\n"));
+  link.on("data", (reply) => link.end(() => resolve(String(reply)))).on("error", resolve);
+});
+(async () => {
+  for (;; await sleep(500)) {
+    if (await call("SET job taken NX PX 2000") !== "+OK\r\n") continue;
+    console.log('{"holds": "job"}');
+    await sleep(100);
+    console.log('{"releases": "job"}');
+  }
+})();
+)");
+  const Ran ran = lockstep_with({"test", "/usr/bin/node " + worker, "--findings", "none"});
+  EXPECT_THAT(ran.out, testing::ContainsRegex("Never ran[^:]*worker.js:1-2[ \n]+\\(measured"));
+}
+
 TEST_F(TestOfProgram, SLOW_EachKindOfMessageBetweenPeersOnTcpIsDelayedAndReset) {
   const std::string peer = "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR
                            "/tests/accuracy/more-algorithms/carvalho-roucairol/peer.py right";
@@ -96,7 +119,7 @@ TEST_F(TestOfProgram, SLOW_EachKindOfMessageBetweenPeersOnTcpIsDelayedAndReset) 
           "\"type request\"[ \n]+were[ \n]+lost[ \n]+in[ \n]+a[ \n]+reset[ \n]+and[ \n]+delayed"));
 }
 
-TEST_F(TestOfProgram, PeersThatNeedEachOthersVotesAreNotStoppedToLookForStarvation) {
+TEST_F(TestOfProgram, SLOW_PeersThatNeedEachOthersVotesAreNotStoppedToLookForStarvation) {
   const std::string peer = file("peer.py", R"(
 import os, select, socket, time
 peers = os.environ["LOCKSTEP_PEERS"].split(",")

@@ -258,12 +258,12 @@ TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
   }
 }
 
-TEST(Classifier, AStormOnBuiltInServersBlamesNoLockForAStall) {
+TEST(Classifier, AStormBlamesNoBuiltInLockForAStall) {
   FailedRun run("deadlock-freedom");
-  Trial storm{.scenario = run.outcome().scenario, .conditions = {conditions::storm}};
-  EXPECT_EQ(classify(run.outcome(), storm, {}).value().id, "stuck-lock");
-  storm.reports_risks = false;
-  EXPECT_FALSE(classify(run.outcome(), storm, {}));
+  Trial trial{.scenario = run.outcome().scenario, .conditions = {conditions::client_crash}};
+  EXPECT_EQ(classify(run.outcome(), trial, {}).value().id, "stuck-lock");
+  trial.conditions.push_back(conditions::storm);
+  EXPECT_FALSE(classify(run.outcome(), trial, {}));
 }
 
 TEST(Classifier, ALockThatIsStuckAfterARealServerLostItsDiskIsARisk) {
