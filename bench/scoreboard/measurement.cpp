@@ -221,7 +221,10 @@ KnownBug known_bug(std::string name, const Scenario& scenario,
   bug.name = std::move(name);
   bug.properties = std::move(properties);
   bug.options.fault_every = Duration::zero();
-  bug.options.faults = kinds_of(scenario.faults);
+  std::vector<std::string>& names = bug.options.faults = kinds_of(scenario.faults);
+  // The name `message-delay` means only short delays, and these have the rest of that kind.
+  if (std::ranges::count(names, "message-delay") > 0)
+    names.insert(names.end(), {"late-reply", "late-release", "delayed-write"});
   bug.options.base = scenario;
   bug.options.base.faults.clear();
   bug.options.base_of = [base = bug.options.base](std::uint64_t seed) {
