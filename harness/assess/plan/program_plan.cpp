@@ -476,8 +476,8 @@ class ProgramPlan final : public Plan {
     std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     lists.push_back(role_trials());
-    lists.push_back(
-        protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_), selection_));
+    lists.push_back(protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_),
+                                    selection_, profile_.type.tolerated_delay));
     std::vector<Trial> trials = other_timings();
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {

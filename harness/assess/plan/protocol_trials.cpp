@@ -92,6 +92,23 @@ class ProtocolTrials {
     if (!trial.scenario.faults.empty()) trials.push_back(std::move(trial));
   }
 
+  /// Slow links widen each race between two nodes, also one that has no message to delay, such as
+  /// between refused connections. Two delays add up on a link, and four on a round trip.
+  void add_slow_links(Duration tolerated_delay) {
+    Trial trial{.scenario = base_, .conditions = {conditions::message_delay}, .is_optional = true};
+    const Duration from = storms_.first_hold() + 1ms;
+    trial.scenario.duration = whole_seconds(from + 2 * target_.episode);
+    for (const std::string& node : target_.nodes()) {
+      trial.scenario.faults.push_back(
+          {"message-delay",
+           {node},
+           target_.trigger_at(from),
+           trial.scenario.duration - from,
+           Duration(std::chrono::ceil<std::chrono::milliseconds>(tolerated_delay / 8)).count()});
+    }
+    trials.push_back(std::move(trial));
+  }
+
   std::vector<Trial> trials;
 
  private:
@@ -127,7 +144,7 @@ class ProtocolTrials {
 }  // namespace
 
 std::vector<Trial> protocol_trials(const Outcome& observed, const ProgramStorms& storms,
-                                   const FaultSelection& selection) {
+                                   const FaultSelection& selection, Duration tolerated_delay) {
   if (!storms.has_protocol()) return {};
   ProtocolTrials made(observed.scenario, storms, selection);
   const StormTarget& target = storms.target();
@@ -143,6 +160,7 @@ std::vector<Trial> protocol_trials(const Outcome& observed, const ProgramStorms&
       made.add_messages(log->streamed, fault, is_fast ? most_trials_of_streams : 1);
   }
   if (has_blackouts && storms.lacks_leader()) made.add_outages_in_holds();
+  if (storms.lacks_leader()) made.add_slow_links(tolerated_delay);
   return std::move(made.trials);
 }
 

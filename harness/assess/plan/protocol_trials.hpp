@@ -1,6 +1,6 @@
 #pragma once
 // The trials for programs that implement a lock's protocol themselves: a fault for each kind of
-// message, and a power loss of all nodes.
+// message, slow links, and a power loss of all nodes.
 
 #include <vector>
 
@@ -10,6 +10,6 @@ namespace lockstep::assess {
 
 /// The trials that a pass needs. There are none for plain workers.
 std::vector<Trial> protocol_trials(const Outcome& observed, const ProgramStorms& storms,
-                                   const FaultSelection& selection);
+                                   const FaultSelection& selection, Duration tolerated_delay);
 
 }  // namespace lockstep::assess
