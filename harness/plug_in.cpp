@@ -117,7 +117,7 @@ bool has_own_servers(const Backend& lock) {
   return std::ranges::none_of(all_backends(), [&](const Backend& other) {
     Scenario of_other;
     of_other.lock = other.name;
-    return other.product == lock.product && !needs_plug_in(of_other);
+    return (other.serve == lock.serve || other.product == lock.product) && !needs_plug_in(of_other);
   });
 }
 

@@ -46,6 +46,11 @@ TEST(StormOfPlugin, IsPartOfADefaultSweep) {
   EXPECT_EQ(result.at("status"), "bug");
 }
 
+TEST(StormOfPlugin, IsNoPartOfTheSweepOfABuiltInServerUnderAnotherName) {
+  const Said said = with_plugin("template_sql", "sweep", "my-lock --runs 2 --json -q");
+  EXPECT_EQ(json_of(said).at("strategy"), "swarm");
+}
+
 TEST(StormOfPlugin, SLOW_PassesTheCorrectLockAndStatesTheExhaustiveBound) {
   const std::string text = test_of_paxos_lease("--faults duplicate").text;
   EXPECT_THAT(text, HasSubstr("PASS (exit 0)"));
