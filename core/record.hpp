@@ -125,7 +125,7 @@ struct Starvation {
   WorldTime released{};  // by the last holder, after which no other client competed
   WorldTime until{};
   bool kept_trying = false;  // Otherwise one attempt never returned.
-  /// Peers are not. Then there is no `last_holder`, and `released` is when the check began.
+  /// False for peers. Then there is no `last_holder`, and `released` is when the check began.
   bool were_rivals_stopped = true;
 };
 

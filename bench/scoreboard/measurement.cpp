@@ -222,7 +222,7 @@ KnownBug known_bug(std::string name, const Scenario& scenario,
   bug.properties = std::move(properties);
   bug.options.fault_every = Duration::zero();
   std::vector<std::string>& names = bug.options.faults = kinds_of(scenario.faults);
-  // The name `message-delay` means only short delays, and these have the rest of that kind.
+  // The name `message-delay` selects only short delays. These three names select the long ones.
   if (std::ranges::count(names, "message-delay") > 0)
     names.insert(names.end(), {"late-reply", "late-release", "delayed-write"});
   bug.options.base = scenario;
