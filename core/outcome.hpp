@@ -63,7 +63,7 @@ struct Counterfactual {
   std::string fix{};                     // what its sibling does better; empty: it is none
   bool calm = false;                     // it lacks all of several faults
   std::optional<std::size_t> left_out_fault{};  // the index of `left_out` in Scenario::faults
-  std::shared_ptr<const EventLog> events{};     // of that run, if it had real programs
+  std::shared_ptr<const Record> record{};       // of that run, if it had real programs
 };
 
 /// The causes of Outcome::gave_up on which a decision depends.

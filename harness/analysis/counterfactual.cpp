@@ -43,7 +43,7 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const Failure
   const bool recurs = recurs_in(failure, other);
   if (!recurs && is_open(failure.property)) return std::nullopt;
   Counterfactual result{.change = {}, .violated = violated_by(other)};
-  result.events = other.record.events;
+  if (other.record.events) result.record = std::make_shared<const Record>(other.record);
   if (recurs && failure.error != nullptr) result.violated.push_back(failure.property);
   if (!recurs) result.prevented.push_back(failure.property);
   for (const std::string& property : violated_by(outcome)) {

@@ -127,7 +127,7 @@ class WaitingHistory {
     if (goes_on || !is_change(change) || (ends_turn && death == never)) return;
     const Event* sequel = usual_sequel_in(run_.log(), change);
     for (const Counterfactual& other : run_.outcome.counterfactuals) {
-      if (sequel == nullptr && other.events) sequel = usual_sequel_in(*other.events, change);
+      if (sequel == nullptr && other.record) sequel = usual_sequel_in(*other.record->events, change);
     }
     if (sequel == nullptr) return;
     const bool has_sent_it = last_such([&](const Event& one) {
