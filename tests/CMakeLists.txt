@@ -243,7 +243,7 @@ lockstep_script_test(lint architecture 600 architecture/lint/run.sh SLOW
 # A sample of the programs with known answers. ./dev accuracy runs all of them.
 lockstep_script_test(Accuracy.TheScorerGradesAndResumes accuracy 120 accuracy/scorer_test.py)
 file(GLOB accuracy_cases CONFIGURE_DEPENDS accuracy/*/cases.toml)
-list(FILTER accuracy_cases EXCLUDE REGEX library-bugs)  # These download their libraries.
+list(FILTER accuracy_cases EXCLUDE REGEX "library-bugs|field-reports")  # These download libraries.
 foreach(cases IN LISTS accuracy_cases)
   string(REGEX REPLACE ".*/([^/]+)/cases.toml" "\\1" kind ${cases})
   lockstep_script_test(Accuracy.TheSampleGetsItsStatusAndCause/${kind} accuracy 600
