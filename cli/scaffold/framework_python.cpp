@@ -84,8 +84,7 @@ Installation python_installation(const ProjectTree& tree, const std::string& dir
   const std::string list =
       tree.first_of({joined(directory, "requirements.txt"), "requirements.txt"});
   return {"python3-pip python3-venv",
-          fmt::format("sudo pip install --break-system-packages py-spy && python3 -m venv {0} && "
-                      "{0}/bin/pip install {1}",
+          fmt::format("python3 -m venv {0} && {0}/bin/pip install py-spy {1}",
                       shell_path(environment), list.empty() ? "." : "-r " + shell_path(list))};
 }
 

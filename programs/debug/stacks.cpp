@@ -11,6 +11,7 @@
 #include "programs/debug/interruption.hpp"
 #include "programs/debug/php_stack.hpp"
 #include "programs/debug/stack_formats.hpp"
+#include "programs/debug/tool_search.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -49,11 +50,18 @@ bool is_launcher(const fs::path& file) {
          file.parent_path().filename() == "bin";
 }
 
+/// The strings in /proc/PID/cmdline or /proc/PID/environ.
+std::vector<std::string> strings_of_process(int pid, std::string_view file) {
+  std::vector<std::string> all;
+  std::ifstream strings(fmt::format("/proc/{}/{}", pid, file));
+  for (std::string one; std::getline(strings, one, '\0');) all.push_back(one);
+  return all;
+}
+
 /// The working directory, and those of the scripts that the command line names.
 std::vector<std::string> own_directories(int pid, const fs::path& directory) {
   std::vector<std::string> all{directory / ""};
-  std::ifstream words(fmt::format("/proc/{}/cmdline", pid));
-  for (std::string word; std::getline(words, word, '\0');) {
+  for (const std::string& word : strings_of_process(pid, "cmdline")) {
     std::error_code absent;
     const fs::path file = (directory / word).lexically_normal();
     const bool is_script = fs::is_regular_file(file, absent) && !file.string().starts_with("/usr/");
@@ -133,6 +141,9 @@ CallStack stack_of(Kernel& kernel, Thread& thread) {
   std::vector<std::string> command;
   std::istringstream words{std::string(tool->command)};
   for (std::string word; words >> word;) command.push_back(word);
+  command.front() = find_tool(command.front(),
+                              {strings_of_process(process.pid, "cmdline"),
+                               strings_of_process(process.pid, "environ"), executable, directory});
   command.push_back(std::to_string(tool->runtime.empty() ? thread.tid : process.pid));
   const std::optional<std::string> output = run_beside(kernel, process, std::move(command));
   if (!output) return {.help = std::string(tool->help)};
@@ -176,6 +187,7 @@ std::vector<CallStack> Run::stacks_of(NodeId node) {
 }
 
 void Kernel::announce_request(Thread& thread) {
+  thread.has_spoken = true;
   if (!run_.before_request) return;
   run_.before_request(env_, {thread.process->node_pid, thread.serial}, [&] {
     start_->finish("its stack is read");

@@ -14,7 +14,11 @@ apt_install python3-venv
 install -m 644 "$wheel" "$root/"
 # The example's programs import Debian's Python packages.
 as_user python3 -m venv --system-site-packages $venv
-as_user $venv/bin/pip install --no-index "/${wheel##*/}"
+# The chroot has no settings for pip's index, so the host gets the wheel's dependencies.
+/usr/bin/python3 -m pip download --quiet --dest "$root/wheels" "$wheel"
+chmod -R a+rX "$root/wheels"
+as_user $venv/bin/pip install --no-index --find-links /wheels "/${wheel##*/}"
+as_user $venv/bin/py-spy --version
 expect_files_of "$tarball" "$root$venv"
 test_installation $venv
 test_interrupt $venv/bin/lockstep

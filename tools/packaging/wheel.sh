@@ -4,7 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/repack.sh"
 
 # pip copies .data/data into the environment's prefix. The executable is then the environment's
-# bin/lockstep, and needs no Python launcher.
+# bin/lockstep, and needs no Python launcher. It finds py-spy beside itself, for source lines.
 unpack_into "$work/lockstep-$version.data/data"
 info=$work/lockstep-$version.dist-info
 mkdir "$info"
@@ -15,6 +15,7 @@ Name: lockstep
 Version: $version
 Summary: $summary
 License: MIT
+Requires-Dist: py-spy>=0.4
 Description-Content-Type: text/plain
 
 This package installs the lockstep command. It has no Python module. The licenses of the bundled
