@@ -32,6 +32,17 @@ bool marks_stack_trace(const std::string& text) {
          (text.starts_with("thread '") && text.find(" panicked at ") != text.npos);
 }
 
+/// A server logs the cause first, and then that it gives up. Each line ends with " | ".
+std::string errors_before(const std::vector<const OutputLine*>& report, const std::string& error) {
+  auto line = std::ranges::find(report, error, &OutputLine::text);
+  std::string errors;
+  for (std::size_t count = 1; count < lines_quoted; ++count) {
+    if (line == report.end() || line == report.begin() || !names_an_error((*--line)->text)) break;
+    errors.insert(0, (*line)->text + " | ");
+  }
+  return errors;
+}
+
 }  // namespace
 
 bool OutputTail::ends_in_stack_trace() const {
@@ -64,7 +75,8 @@ std::string OutputTail::error_message() const {
   if (!last_error_.text.empty() && last_error_.at >= since) {
     // What follows the error is its stack, or a last message such as that of sys.exit.
     const bool adds_nothing = last == last_error_.text || is_indented(last) || last == "}";
-    return adds_nothing ? last_error_.text : last_error_.text + " | " + last;
+    return errors_before(report, last_error_.text) + last_error_.text +
+           (adds_nothing ? "" : " | " + last);
   }
   std::string message;
   for (std::size_t i = report.size() - std::min(report.size(), lines_quoted); i < report.size();

@@ -97,6 +97,7 @@ class WorkerCluster : public Guests {
   events::EventRecorder& recorder() { return events_; }
   const events::PointWatch* points() const { return points_.get(); }
   void hide_in_reports(SecretMask mask) { mask_ = std::move(mask); }
+  std::map<std::string, std::string>& node_logs() { return logs_; }
   SlowRunWatch& slow_run_watch() { return slow_run_; }
   const SecretMask& secret_mask() const { return mask_; }
   /// A test reports an uncaught exception at once, and does not wait for its consequences.
@@ -186,6 +187,7 @@ class WorkerCluster : public Guests {
   std::optional<Duration> start_date_;
   std::vector<std::uint64_t> abandoned_;              // holds of programs that ended
   std::vector<std::uint64_t> unwound_;                // those of them that failed or got SIGTERM
+  std::vector<std::uint64_t> replaced_;               // see WorkerSession::take_replaced_holds
   std::vector<NodeSpan> restarts_;                    // of programs that failed
   std::map<std::uint64_t, WorldTime> released_late_;  // see WorkerSession::released_late
   std::set<ProtocolMessage::Kind> kinds_seen_;

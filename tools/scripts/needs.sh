@@ -78,6 +78,7 @@ etcd-client          | real    | a gRPC client whose lock is inferred
 patroni              | real    | the named cluster patroni
 python3-etcd         | real    | its etcd client
 nats-server          | real    | the named cluster nats
+pgbouncer            | real    | the named service pgbouncer
 go-dqlite            | real    | a cluster that writes with Linux AIO
 python3-kazoo        | real    | the example worker for ZooKeeper
 libcurl4-openssl-dev | tests   | talks to the real etcd's gateway
@@ -112,6 +113,7 @@ file                 | deb     | cpack finds executables with it
 patchelf             | deb     | sets the library path of the command in the tarball
 libgtest-dev         | deb     | goes into the tarball, for the tests of new projects
 python3-wheel        | wheel   | packs the wheel
+python3-pip          | wheel   | downloads its dependencies for the test
 mmdebstrap           | image   | creates the image's Debian system
 uidmap               | image   | lets an ordinary user do that
 umoci                | image   | assembles the image

@@ -49,7 +49,6 @@ struct ClusterTraits {
   LogRegex leader_ends{};
   LogRegex notable{};      // other lines that may explain a failure
   std::string protocol{};  // as in ServiceKind
-  bool is_unprivileged = false;
   std::string remove_member{};  // commands, which are both set or both empty
   std::string add_member{};
 };
@@ -68,6 +67,7 @@ struct Access {
   Words other_databases{};
   Words sockets{};              // the file names of unix sockets that lead to it
   Variables other_passwords{};  // by user
+  std::string generated_key{};  // where the server writes its own key, below {data}
 };
 
 /// How a group runs from a container image.
@@ -131,6 +131,9 @@ struct NodeGroup {
   bool runs_once = false;
   std::string client_data{};    // a directory with the files that clusters give to a program
   std::string stands_in_for{};  // the kind that was asked for, if `kind` is another
+  bool is_unprivileged = false;
+  bool names_directory = false;  // The file does, so an unprivileged service starts there too.
+  std::string pooled{};          // the service behind a connection pooler
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };

@@ -66,7 +66,6 @@ ClusterTraits read_cluster_traits(const Fields& fields) {
   if (fields.has("notable")) traits.notable = read_regex(fields, "notable", fields.text("notable"));
   read_choice(fields, "protocol", {"redis", "postgres", "mysql"}, 0);
   traits.protocol = fields.text("protocol");
-  traits.is_unprivileged = fields.flag("unprivileged", false);
   ServerGroup& group = traits.group;
   group.failover = fields.duration("failover", 10ms).value_or(group.failover);
   if (group.failover > 10min)

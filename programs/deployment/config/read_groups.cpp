@@ -80,6 +80,8 @@ void read_common(const Fields& fields, const std::string& directory, NodeGroup& 
   if (fields.has("command") && stripped(group.command).empty()) {
     refuse(fields.place("command"), "the command is empty");
   }
+  group.is_unprivileged = fields.flag("unprivileged", false);
+  group.names_directory = fields.has("directory");
   if (fields.has("directory") && group.image) {
     group.image->working_directory = fields.text("directory");
   } else if (fields.has("directory")) {
@@ -124,8 +126,12 @@ void move_jobs(Deployment& deployment) {
 void read_tls(const toml::node& node, NodeGroup& service) {
   if (service.image || service.kind == nullptr) {
     const Fields own(node, "tls, for a server that has its own TLS settings,", {"key"});
-    service.access.key =
-        existing_path(own, "key", own.text(own.one_of({"key"})), service.directory);
+    const std::string path = own.text(own.one_of({"key"}));
+    if (path.starts_with("{data}/")) {
+      service.access.generated_key = path;
+    } else {
+      service.access.key = existing_path(own, "key", path, service.directory);
+    }
     return;
   }
   const Fields tls(node, "tls", {"cert", "key"});
@@ -244,11 +250,21 @@ void check_name(const NodeGroup& group, const std::vector<std::string>& earlier)
 
 void add_service_entry(const std::string& name, const toml::node& node, Deployment& deployment);
 
+void make_single_server(const ClusterKind& kind, NodeGroup& main) {
+  main.cluster.reset();
+  main.restart = RestartPolicy::never;
+  main.access.port = main.ready.port;
+  main.pooled = fill_in(kind.pooled, {{"main", main.name}});
+}
+
 /// Adds the groups of a named cluster, and returns its main group.
 NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, const Place& place,
                        Deployment& deployment) {
   const ClusterKind& kind = *choice.kind;
   check_name({.name = name, .place = place}, {});
+  if (kind.is_single && !choice.size.empty()) {
+    refuse(place, fmt::format("{} is a single server", kind.name), "remove :" + choice.size);
+  }
   const std::int64_t size =
       choice.size.empty() ? 0 : cluster_size(choice.size, kind.fewest_replicas, place);
   const fs::path directory = (fs::path(deployment.directory) / choice.directory).lexically_normal();
@@ -261,7 +277,8 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
         !choice.directory.empty() && fs::exists(directory / program, absent);
     if (is_in_directory || is_installed(program)) continue;
     refuse(place,
-           fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
+           fmt::format("the {} {} needs {}, which is not installed",
+                       kind.is_single ? "service" : "cluster", kind.name, program),
            "install it: " + kind.install);
   }
   const toml::parse_result file = toml::parse(cluster_text(kind, name));
@@ -280,6 +297,7 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
   read_client_files(*file["cluster"].as_table(), deployment);
   NodeGroup& main = *std::ranges::find(added, name, &NodeGroup::name);
   if (size > 0) main.replicas = size;
+  if (kind.is_single) make_single_server(kind, main);
   return main;
 }
 
@@ -293,7 +311,15 @@ void add_service_entry(const std::string& name, const toml::node& node, Deployme
   }
   NodeGroup& main = add_cluster(*choice, name, place_in_file(*kind), deployment);
   if (!node.is_table()) return;
-  const Fields fields(node, "the cluster " + name, {"kind", "replicas", "args", "env", "env_file"});
+  const bool is_single = choice->kind->is_single;
+  Words keys{"kind", "args", "env", "env_file"};
+  if (!is_single) keys.insert(keys.begin() + 1, "replicas");
+  if (!main.pooled.empty()) keys.emplace_back("init");
+  const Fields fields(node, (is_single ? "the service " : "the cluster ") + name, keys);
+  for (const std::string& file : fields.texts("init")) {
+    std::ranges::find(deployment.services, main.pooled, &NodeGroup::name)
+        ->init_files.push_back(existing_path(fields, "init", file, deployment.directory));
+  }
   main.replicas =
       fields.number("replicas", choice->kind->fewest_replicas, most_replicas, main.replicas);
   main.arguments = fields.texts("args");

@@ -277,9 +277,9 @@ programs::Program cluster_program(const NodeGroup& service, const std::string& n
     variables.emplace_back(name, fill_in_node(value, service, node));
   }
   program.data = data;
-  program.is_unprivileged = service.cluster && service.cluster->is_unprivileged;
+  program.is_unprivileged = service.is_unprivileged;
   if (program.is_unprivileged) {  // That user may have no access to the caller's directories.
-    program.working_directory = programs::data_dir;
+    if (!service.names_directory) program.working_directory = programs::data_dir;
     variables.emplace(variables.begin(), "HOME", programs::data_dir);
   }
   set_environment(program, variables);

@@ -27,6 +27,19 @@ Result<std::string> empty_data_directory() {
   return *data + "/" + nothing.services.front().node_name(1);
 }
 
+/// The group as a fault has changed it for one replica. A zone that the user has set is the same
+/// wherever the program runs.
+NodeGroup variant_of(NodeGroup group, const sim::ProgramTrouble& trouble,
+                     const std::string& previous_command) {
+  if (trouble.previous_versions > 0) {
+    group.command = previous_command;
+    group.words.clear();
+  }
+  if (!trouble.time_zone.empty())
+    group.environment.emplace(group.environment.begin(), "TZ", trouble.time_zone);
+  return group;
+}
+
 std::string tls_key_of(const NodeGroup& service, const programs::PathResolver* files) {
   const auto content_of_key = [](const programs::Descriptor& file) {
     constexpr std::size_t longest_key_file = 64 << 10;
@@ -37,8 +50,10 @@ std::string tls_key_of(const NodeGroup& service, const programs::PathResolver* f
   constexpr int flags = O_RDONLY | O_NONBLOCK | O_CLOEXEC;
   if (!service.access.key.empty())
     return content_of_key(programs::Descriptor(::open(service.access.key.c_str(), flags)));
-  if (service.kind == nullptr || files == nullptr) return {};
-  for (const std::string& path : service.kind->tls_keys) {
+  if (files == nullptr) return {};
+  Words paths = service.kind != nullptr ? service.kind->tls_keys : Words();
+  if (!service.access.generated_key.empty()) paths = {service.access.generated_key};
+  for (const std::string& path : paths) {
     const programs::Descriptor file =
         files->open(fill_in(path, {{"data", programs::data_dir}}), flags);
     if (file) return content_of_key(file);
@@ -58,7 +73,8 @@ void Launcher::introduce_services() {
   deployment_ = *loaded;
   hide_in_reports(workers::SecretMask(deployment().secrets, deployment().entered_mask));
   if (needs_preparation(deployment()) || std::ranges::any_of(deployment().services, has_data)) {
-    const Result<std::string> data = prepared_data(deployment(), start_date().value_or(0s));
+    const Result<std::string> data =
+        prepared_data(deployment(), start_date().value_or(0s), &node_logs());
     if (!data) return programs().give_up(data.error().text);
     data_ = *data;
   }
@@ -148,9 +164,14 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
 
 programs::Program Launcher::program_for(const Env& client) const {
   const NodeGroup& group = deployment().group_of(client.name());
+  const sim::ProgramTrouble& trouble = world().node(client.id()).program_trouble();
+  std::optional<NodeGroup> variant;
+  if (trouble.previous_versions > 0 || !trouble.time_zone.empty())
+    variant = variant_of(group, trouble, host().scenario.programs.previous_command);
   const bool needs_empty_data = group.cluster && group.client_data.empty();
   programs::Program program =
-      main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data,
+      main_program(variant ? *variant : group, client.name(),
+                   needs_empty_data ? program_data_ : group.client_data,
                    runs_deployment(host().scenario) && host().scenario.programs.has_quick_jit);
   const bool has_more_replicas =
       &group == deployment().clients() && host().scenario.clients > group.replicas;

@@ -91,12 +91,13 @@ std::string servers_of(const Deployment& deployment) {
 
 class Preparation {
  public:
-  Preparation(const Deployment& deployment, std::string from)
+  Preparation(const Deployment& deployment, std::string from, NodeOutput& output)
       : deployment_(deployment), from_(std::move(from)), nodes_(deployment), world_({}) {
     run_.start_mode = programs::StartMode::fresh;
     run_.host_files().keeps_opened = true;
-    run_.on_line = [this](const programs::Line& line) {
+    run_.on_line = [this, &output](const programs::Line& line) {
       tools_.on_line(line);
+      output[line.env.name()] += fmt::format("{} {}\n", to_text(world_.now()), line.text);
       // A server may free some space before its client fails.
       if (full_node_.empty() && has_part(line.text, "No space left on device"))
         full_node_ = line.env.name();
@@ -302,8 +303,9 @@ Duration length_of_preparation(const std::string& directory) {
 }
 
 Result<programs::UsedPaths> prepare_services(const Deployment& deployment, Duration start_date,
-                                             const std::string& from, const std::string& to) {
-  return Preparation(deployment, from).run(start_date, to);
+                                             const std::string& from, const std::string& to,
+                                             NodeOutput& output) {
+  return Preparation(deployment, from, output).run(start_date, to);
 }
 
 }  // namespace lockstep::deployment

@@ -2,6 +2,7 @@
 // Initializes the services' data in a simulation of its own: it creates each database, and runs the
 // schema and the migrations. So the result is the same on every machine.
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -11,10 +12,14 @@
 
 namespace lockstep::deployment {
 
+/// By node, all that it has printed. Each line begins with its time.
+using NodeOutput = std::map<std::string, std::string>;
+
 /// The data of node N starts from the directory `from`/N, and is written to `to`/N. Returns the
 /// host's paths that the programs used.
 Result<programs::UsedPaths> prepare_services(const Deployment& deployment, Duration start_date,
-                                             const std::string& from, const std::string& to);
+                                             const std::string& from, const std::string& to,
+                                             NodeOutput& output);
 
 /// The simulated time that the preparation of `directory` took. Runs start at the same date as it
 /// did, so the prepared data may have times up to this far in their future.

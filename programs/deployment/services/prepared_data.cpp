@@ -207,14 +207,15 @@ void make_initial_data(const Deployment& deployment, const fs::path& scratch, co
   }
 }
 
-Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date) {
+Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date,
+                                    NodeOutput& output) {
   const auto make = [&](const fs::path& result) -> Result<std::string> {
     const fs::path scratch = result.parent_path();
     const fs::path initial = needs_preparation(deployment) ? scratch / "initial" : result;
     make_initial_data(deployment, scratch, initial);
     if (initial == result) return "";
     fs::create_directory(result);
-    const auto used = prepare_services(deployment, start_date, initial, result);
+    const auto used = prepare_services(deployment, start_date, initial, result, output);
     if (!used) return fail(used.error());
     return inputs_among(*used, deployment.directory);
   };
@@ -227,22 +228,33 @@ Result<std::string> find_or_prepare(const Deployment& deployment, Duration start
 
 }  // namespace
 
-Result<std::string> prepared_data(const Deployment& deployment, Duration start_date) {
+Result<std::string> prepared_data(const Deployment& deployment, Duration start_date,
+                                  NodeOutput* output) {
+  struct Attempt {
+    Result<std::string> data;
+    NodeOutput output;
+  };
   static std::mutex mutex;
-  static std::map<std::pair<const Deployment*, Duration>, Result<std::string>> results;
+  static std::map<std::pair<const Deployment*, Duration>, Attempt> results;
   const std::lock_guard lock(mutex);
   const std::pair key(&deployment, start_date);
-  if (const auto known = results.find(key); known != results.end()) return known->second;
+  if (const auto known = results.find(key); known != results.end()) {
+    if (output != nullptr) *output = known->second.output;
+    return known->second.data;
+  }
   Result<std::string> data;
+  NodeOutput printed;
   try {
-    data = find_or_prepare(deployment, start_date);
+    data = find_or_prepare(deployment, start_date, printed);
   } catch (const fs::filesystem_error& error) {
     data = fail(ErrorCode::invalid,
                 fmt::format("the services' data cannot be cached: {}", error.what()));
   } catch (const sim::GaveUp& error) {
     data = fail(ErrorCode::invalid, fmt::format("the services' preparation {}", error.what()));
   }
-  if (!CancellationScope::is_cancelled()) results.emplace(key, data);
+  if (data) printed.clear();
+  if (output != nullptr) *output = printed;
+  if (!CancellationScope::is_cancelled()) results.emplace(key, Attempt{data, std::move(printed)});
   return data;
 }
 

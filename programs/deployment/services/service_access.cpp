@@ -25,6 +25,10 @@ void fill_gaps(Access& access, const Access& from) {
   if (access.database.empty()) access.database = from.database;
 }
 
+bool is_this_machine(const std::string& host) {
+  return is_any_of(host, {"", "localhost", "127.0.0.1", "0.0.0.0"});
+}
+
 bool is_called(const NodeGroup& group, const std::string& host) {
   const std::string prefix = group.name + "-";
   return host == group.name || std::ranges::count(group.access.aliases, host) > 0 ||
@@ -82,9 +86,45 @@ void apply_settings(NodeGroup& service, ConnectionSettings settings) {
   if (settings.access.database != access.database && !settings.access.database.empty())
     add_once(access.other_databases, settings.access.database);
   for (const std::string& socket : settings.access.sockets) add_once(access.sockets, socket);
-  const bool is_this_machine = is_any_of(settings.host, {"", "localhost", "127.0.0.1", "0.0.0.0"});
-  if (!is_this_machine && !is_called(service, settings.host))
+  if (!is_this_machine(settings.host) && !is_called(service, settings.host))
     access.aliases.push_back(settings.host);
+}
+
+/// The pooler that the settings name, or else the first one if they are for its kind of database
+/// and fit no other service.
+NodeGroup* pooler_for(Deployment& deployment, const ConnectionSettings& settings) {
+  const NodeGroup* const other = service_for(deployment, settings);
+  for (NodeGroup& pooler : deployment.services) {
+    if (!pooler.pooled.empty() && is_called(pooler, settings.host)) return &pooler;
+  }
+  if (deployment.find(settings.host) != nullptr) return nullptr;
+  for (NodeGroup& pooler : deployment.services) {
+    const NodeGroup* const database = deployment.find(pooler.pooled);
+    if (database == nullptr || is_called(*database, settings.host)) continue;
+    const bool fits = settings.kind != nullptr ? are_compatible(*database->kind, *settings.kind)
+                                               : settings.is_about_database;
+    if (fits && (other == nullptr || other == database)) return &pooler;
+  }
+  return nullptr;
+}
+
+/// The pooler gets the address, and the database behind it gets the rest.
+void apply_to_pooler(NodeGroup& pooler, ConnectionSettings settings, Deployment& deployment) {
+  NodeGroup& database = *std::ranges::find(deployment.services, pooler.pooled, &NodeGroup::name);
+  if (settings.needs_tls) {
+    refuse(pooler.place,
+           fmt::format("the application connects to {} with TLS, which it lacks", pooler.name),
+           "turn TLS off for the test, as with sslmode=disable");
+  }
+  if (settings.access.port != 0 || (settings.kind != nullptr && !settings.host.empty())) {
+    pooler.access.port = settings.access.port != 0 ? settings.access.port : database.kind->port;
+    pooler.ready.port = pooler.access.port;
+  }
+  if (!is_this_machine(settings.host) && !is_called(pooler, settings.host))
+    add_once(pooler.access.aliases, settings.host);
+  settings.host.clear();
+  settings.access.sockets.clear();
+  apply_settings(database, std::move(settings));
 }
 
 /// The settings that the official container images made common.
@@ -181,7 +221,11 @@ void complete_access(Deployment& deployment) {
     fill_gaps(service.access, own);
   }
   for (const ConnectionSettings& settings : connections_of(deployment)) {
-    if (NodeGroup* service = service_for(deployment, settings)) apply_settings(*service, settings);
+    if (NodeGroup* pooler = pooler_for(deployment, settings)) {
+      apply_to_pooler(*pooler, settings, deployment);
+    } else if (NodeGroup* service = service_for(deployment, settings)) {
+      apply_settings(*service, settings);
+    }
   }
   for (NodeGroup& service : deployment.services) {
     if (service.kind != nullptr) apply_defaults(service);

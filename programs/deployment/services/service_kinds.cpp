@@ -105,9 +105,9 @@ ServiceKind parse_service_kind(const toml::table& table) {
 
 ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& product,
                                std::string_view text) {
-  const Fields fields(
-      section, "[cluster]",
-      {"name", "summary", "main", "fewest", "install", "services", "client_files", "client_env"});
+  const Fields fields(section, "[cluster]",
+                      {"name", "summary", "main", "fewest", "install", "services", "client_files",
+                       "client_env", "single", "pooled"});
   const std::string name = fields.text("name", product.names.front());
   return {.name = name,
           .summary = fields.text("summary"),
@@ -117,7 +117,9 @@ ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& pro
           .install = fields.text("install", product.packages.empty()
                                                 ? "micromamba install -c conda-forge " + name
                                                 : "apt-get install " + product.packages),
-          .text = text};
+          .text = text,
+          .is_single = fields.flag("single", false),
+          .pooled = fields.text("pooled")};
 }
 
 LibraryServer parse_library_server(const toml::node* section, const ServiceKind& product) {

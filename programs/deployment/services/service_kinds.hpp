@@ -70,6 +70,9 @@ struct ClusterKind {
   Words programs;                    // what must be installed: names in PATH, or glob patterns
   std::string install;               // the command that installs them
   std::string_view text;             // the file
+  /// The main group is one ordinary server. It gets neither the faults nor the checks of a cluster.
+  bool is_single = false;
+  std::string pooled{};  // the group to which the main one passes its clients' connections
 };
 
 const std::vector<ClusterKind>& cluster_kinds();

@@ -95,7 +95,8 @@ const ServiceKind* kind_named(const std::string& name, const Place& place) {
   if (kind == nullptr) {
     std::vector<std::string> known;
     for (const ServiceKind& one : service_kinds()) known.push_back(one.names.front());
-    for (const ClusterKind& one : cluster_kinds()) known.push_back(one.name + ":N");
+    for (const ClusterKind& one : cluster_kinds())
+      known.push_back(one.is_single ? one.name : one.name + ":N");
     refuse(place, fmt::format("unknown kind of service \"{}\"", name),
            suggest(name, known) + " (any other server needs a command)");
   }
