@@ -18,6 +18,10 @@ bool spoil_statement(Protocol protocol, std::size_t skipped, std::string& reques
 /// false if these bytes do not have it.
 bool replace_sql_error(Protocol protocol, CallFailure failure, std::string& reply);
 
+/// Sends the first request in these bytes to a subject without subscribers. The server then answers
+/// "503 no responders", as it does while a stream has no leader. Returns false if there is none.
+bool spoil_nats_request(std::string& bytes);
+
 /// What a gateway answers if its upstream server is too slow.
 std::string gateway_timeout_response();
 
