@@ -58,7 +58,8 @@ struct Property {
   X(single_leader)             \
   X(no_database_deadlock)      \
   X(servers_survive)           \
-  X(no_message_storm)
+  X(no_message_storm)          \
+  X(no_left_lock)
 
 namespace properties {
 #define LOCKSTEP_DECLARE(name) Property name();

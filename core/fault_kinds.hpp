@@ -33,18 +33,51 @@ enum class FaultKindId : std::uint8_t {
   http_error,
   disk_error,
   membership,
+  timer_race,
+  work_error,
+  disconnect,
+  sigint,
+  time_zone,
+  upgrade,
+  no_responders,
   lose_message,
   delay_message,
   duplicate_message
 };
 
 /// In the order of FaultKindId.
-inline constexpr auto fault_kind_names = std::to_array<std::string_view>(
-    {"pause",        "crash",       "power-loss",    "state-loss",       "clock-jump",
-     "clock-drift",  "partition",   "message-delay", "packet-loss",      "duplicate",
-     "reorder",      "dead-thread", "sigterm",       "connection-reset", "redis-error",
-     "release-race", "slow-disk",   "process-pause", "sql-error",        "http-error",
-     "disk-error",   "membership",  "lose-message",  "delay-message",    "duplicate-message"});
+inline constexpr auto fault_kind_names = std::to_array<std::string_view>({"pause",
+                                                                          "crash",
+                                                                          "power-loss",
+                                                                          "state-loss",
+                                                                          "clock-jump",
+                                                                          "clock-drift",
+                                                                          "partition",
+                                                                          "message-delay",
+                                                                          "packet-loss",
+                                                                          "duplicate",
+                                                                          "reorder",
+                                                                          "dead-thread",
+                                                                          "sigterm",
+                                                                          "connection-reset",
+                                                                          "redis-error",
+                                                                          "release-race",
+                                                                          "slow-disk",
+                                                                          "process-pause",
+                                                                          "sql-error",
+                                                                          "http-error",
+                                                                          "disk-error",
+                                                                          "membership",
+                                                                          "timer-race",
+                                                                          "work-error",
+                                                                          "disconnect",
+                                                                          "sigint",
+                                                                          "time-zone",
+                                                                          "upgrade",
+                                                                          "no-responders",
+                                                                          "lose-message",
+                                                                          "delay-message",
+                                                                          "duplicate-message"});
 
 constexpr std::string_view name_of(FaultKindId id) {
   return fault_kind_names.at(static_cast<std::size_t>(id));
@@ -58,6 +91,11 @@ constexpr bool operator==(std::string_view kind, FaultKindId id) {
 
 constexpr bool changes_clock(std::string_view kind) {
   return kind == FaultKindId::clock_jump || kind == FaultKindId::clock_drift;
+}
+
+/// Whether the fault ends a process, which may or may not clean up first.
+constexpr bool ends_process(std::string_view kind) {
+  return kind == FaultKindId::crash || kind == FaultKindId::sigterm || kind == FaultKindId::sigint;
 }
 
 constexpr bool hits_one_message(std::string_view kind) {

@@ -23,6 +23,10 @@ namespace lockstep {
   KIND(sql_error)                      \
   FORM(sql_timeout)                    \
   KIND(http_error)                     \
+  KIND(no_responders)                  \
+  KIND(work_error)                     \
+  KIND(disconnect)                     \
+  KIND(timer_race)                     \
   KIND(release_race)                   \
   FORM(failover)                       \
   FORM(server_restart)                 \
@@ -39,6 +43,9 @@ namespace lockstep {
   KIND(duplicate)                      \
   FORM(client_crash)                   \
   KIND(sigterm)                        \
+  KIND(sigint)                         \
+  KIND(time_zone)                      \
+  KIND(upgrade)                        \
   FORM(contention)
 
 #define LOCKSTEP_ENUMERATOR(id) id,
@@ -73,13 +80,19 @@ struct TargetParts {
   bool has_sql = true;
   bool has_redis = true;
   bool has_http = true;
+  bool has_nats = true;
   bool has_network = true;
   bool has_datagrams = true;
   bool has_server = true;
   bool has_disk = true;
   bool has_linked_servers = true;  // They talk to each other.
   bool has_cluster = true;
-  bool has_renewal = true;
+  bool has_renewal = true;  // of a model; timer-race covers those of real programs
+  bool has_programs = true;
+  bool has_replicas = true;
+  bool has_calls_in_work = true;  // to another server than that of the lock
+  bool has_callers = true;
+  bool has_previous_version = true;
 };
 
 /// How a test varies the size of a fault to measure its margin, and how it names the result.
@@ -160,6 +173,20 @@ inline constexpr auto fault_table = [] {
        .when = "an HTTP call fails after it took effect", .hits_client = true,
        .stress = Stress::failed_call, .precondition = Precondition::call_met_it,
        .needs = &TargetParts::has_http},
+      {.id = FaultId::no_responders, .name = "no-responders",
+       .when = "a NATS request has no responders", .hits_client = true,
+       .stress = Stress::failed_call, .precondition = Precondition::call_met_it,
+       .needs = &TargetParts::has_nats},
+      {.id = FaultId::work_error, .name = "work-error", .when = "a call fails during the work",
+       .hits_client = true, .stress = Stress::failed_call,
+       .precondition = Precondition::call_met_it, .needs = &TargetParts::has_calls_in_work},
+      {.id = FaultId::disconnect, .name = "disconnect", .when = "an HTTP caller disconnects",
+       .hits_client = true, .stress = Stress::failed_call, .needs = &TargetParts::has_callers},
+      // A client that runs into a timeout may close the connection that has its lock.
+      {.id = FaultId::timer_race, .name = "timer-race",
+       .when = "a call races with the program's timers", .hits_client = true,
+       .stress = Stress::reset, .precondition = Precondition::call_met_it,
+       .needs = &TargetParts::has_programs},
       {.id = FaultId::release_race, .name = "release-race",
        .when = "a release races with a renewal", .hits_client = true, .stress = Stress::delay,
        .needs = &TargetParts::has_renewal},
@@ -210,6 +237,12 @@ inline constexpr auto fault_table = [] {
        .kinds = {"crash"}, .hits_client = true, .precondition = Precondition::later_attempt},
       {.id = FaultId::sigterm, .name = "sigterm", .when = "a client gets SIGTERM",
        .hits_client = true, .precondition = Precondition::later_attempt},
+      {.id = FaultId::sigint, .name = "sigint", .when = "a holder gets SIGINT",
+       .hits_client = true, .needs = &TargetParts::has_programs},
+      {.id = FaultId::time_zone, .name = "time-zone", .when = "replicas have different time zones",
+       .hits_client = true, .needs = &TargetParts::has_replicas},
+      {.id = FaultId::upgrade, .name = "upgrade", .when = "two versions run during an upgrade",
+       .hits_client = true, .needs = &TargetParts::has_previous_version},
       {.id = FaultId::contention, .name = "contention", .when = "clients compete for the lock"},
   });
   // clang-format on

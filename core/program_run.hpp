@@ -61,6 +61,7 @@ struct ProgramRun {
   std::string file{};        // the lockstep.toml, as reports call it
   std::string definition{};  // Its text. It is read from `file` if a saved scenario lacks it.
   std::string command{};
+  std::string previous_command{};  // of the version before an upgrade
   std::string directory{};
   std::vector<std::string> services{};
   std::map<std::string, std::string> environment{};
@@ -89,6 +90,8 @@ struct ProgramRun {
   Duration period{};
   LockAttempts attempts{};
   std::vector<std::string> plain_keys{};
+  std::vector<std::string> released_locks{};  // keys, rows and files, without their IDs
+  Duration release_time{};  // the longest for which one of them was taken outside a hold
 
   /// Whether some client must hold the lock after the faults.
   bool must_be_held_again() const {

@@ -30,6 +30,7 @@ constexpr ViolationLabel violation_labels[] = {
     {"servers-survive", "a server failed"},
     {"no-message-storm", "message storm"},
     {"deadlock-freedom", "lock stuck"},
+    {"no-left-lock", "lock left behind"},
     {"no-wait-cycle", "clients deadlocked"},
     {"no-livelock", "clients livelocked"},
     {"bounded-wait", "waiting client overtaken"},

@@ -82,6 +82,12 @@ constexpr Condition short_pause{FaultId::pause, "pause (between commands)",
                                 Variation::between_commands};
 constexpr Condition client_crash{FaultId::client_crash};
 constexpr Condition sigterm{FaultId::sigterm};
+constexpr Condition sigint{FaultId::sigint};
+constexpr Condition work_error{FaultId::work_error};
+constexpr Condition disconnect{FaultId::disconnect};
+constexpr Condition timer_race{FaultId::timer_race};
+constexpr Condition time_zone{FaultId::time_zone};
+constexpr Condition upgrade{FaultId::upgrade};
 constexpr Condition release_race{FaultId::release_race};
 
 constexpr Condition partition{FaultId::partition};
@@ -100,6 +106,7 @@ constexpr Condition redis_error{FaultId::redis_error};
 constexpr Condition sql_error{FaultId::sql_error};
 constexpr Condition sql_timeout{FaultId::sql_timeout};
 constexpr Condition http_error{FaultId::http_error};
+constexpr Condition no_responders{FaultId::no_responders};
 
 constexpr Condition slow_commits{FaultId::slow_disk};
 constexpr Condition server_pause{FaultId::server_pause};

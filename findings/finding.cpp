@@ -25,6 +25,20 @@ bool lacks_margin(const Finding& finding) {
   return finding.margin && finding.margin->lease == 0s && finding.margin->safe < finding.relied_on;
 }
 
+namespace {
+
+/// A bug of real programs that needs no fault would show under any fault, too.
+bool has_same_cause(const Finding& a, const Finding& b) {
+  if (a.id != b.id || a.race) return false;
+  const auto needs_fault = [](const Finding& one) {
+    return one.kind == FindingKind::bug && one.run.record.events && !one.run.record.faults.empty();
+  };
+  return !needs_fault(a) || !needs_fault(b) ||
+         (a.diagnosis.title == b.diagnosis.title && a.diagnosis.mechanism == b.diagnosis.mechanism);
+}
+
+}  // namespace
+
 std::vector<std::size_t> order_of(const std::vector<Finding>& findings, bool is_cluster) {
   std::vector<std::size_t> order(findings.size());
   std::iota(order.begin(), order.end(), 0);
@@ -46,12 +60,12 @@ std::vector<std::size_t> order_of(const std::vector<Finding>& findings, bool is_
   // The search for races runs only if the faults show no bug, which another shard cannot know.
   const bool has_bug_of_trial = std::ranges::any_of(
       findings, [](const Finding& one) { return one.kind == FindingKind::bug && !one.race; });
-  std::set<std::string> seen;
   std::vector<std::size_t> kept;
   for (const std::size_t index : order) {
     const Finding& one = findings[index];
+    const auto is_same = [&](std::size_t other) { return has_same_cause(findings[other], one); };
     if ((!has_bug || one.kind == FindingKind::bug) &&
-        (one.race ? !has_bug_of_trial : seen.insert(one.id).second))
+        (one.race ? !has_bug_of_trial : std::ranges::none_of(kept, is_same)))
       kept.push_back(index);
   }
   return kept;

@@ -36,6 +36,7 @@ void add_shard(TestReport& whole, const TestReport& part) {
     if (result && (!worst || result->kind < worst->kind)) worst = result;
   }
   whole.blocked_by_crash = std::max(whole.blocked_by_crash, part.blocked_by_crash);
+  whole.blocked_by_sigterm = std::max(whole.blocked_by_sigterm, part.blocked_by_sigterm);
   for (const auto& [point, coverage] : part.points) {
     whole.points[point].planned += coverage.planned;
     whole.points[point].made += coverage.made;

@@ -83,6 +83,7 @@ struct TestReport {
   std::uint64_t skipped_trials = 0;  // by a limit, or because no rival could be arranged
   ResultsByFault results{};
   std::optional<Duration> blocked_by_crash{};
+  std::optional<Duration> blocked_by_sigterm{};
   bool has_no_lease = false;  // Otherwise an empty `lease` is one that is not known.
   /// The pairs and triples of requests that the search for races has planned and tested.
   std::uint64_t overlaps = 0;

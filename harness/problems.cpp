@@ -8,12 +8,13 @@
 
 #include "backends/backend.hpp"
 #include "backends/limits.hpp"
+#include "core/datagram_log.hpp"
+#include "core/fault_kinds.hpp"
+#include "core/interruptions.hpp"
 #include "core/point.hpp"
 #include "core/scenario.hpp"
 #include "core/shared_disk.hpp"
 #include "formats/text/suggest.hpp"
-#include "core/datagram_log.hpp"
-#include "core/fault_kinds.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "nemesis/roles.hpp"
 #include "workloads/workload.hpp"
@@ -80,13 +81,13 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
     out.push_back({where + ".amount", std::move(what)});
   };
   if (kind.amount.empty()) return;
-  if (fault.amount == 0 && fault.kind != "sigterm") {
+  if (fault.amount == 0 && fault.kind != "sigterm" && fault.kind != "timer-race") {
     refuse(fmt::format("a {} of 0 has no effect; set its amount: {}", fault.kind, kind.amount));
   }
   constexpr std::int64_t century = std::chrono::nanoseconds(24h * 36525).count();
   const bool length = fault.kind == "clock-jump" || fault.kind == "message-delay" ||
                       fault.kind == "sigterm" || fault.kind == "slow-disk" ||
-                      hits_one_message(fault.kind);
+                      fault.kind == "timer-race" || hits_one_message(fault.kind);
   if (length && (fault.amount > century || fault.amount < -century)) {
     refuse("must be at most 100 years, in nanoseconds");
   }
@@ -99,7 +100,7 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
   if (share && (fault.amount < 0 || fault.amount > 1'000'000)) {
     refuse("must be from 0 to 1000000 parts per million");
   }
-  if ((fault.kind == "message-delay" || fault.kind == "slow-disk" ||
+  if ((fault.kind == "message-delay" || fault.kind == "slow-disk" || fault.kind == "timer-race" ||
        hits_one_message(fault.kind)) &&
       fault.amount < 0) {
     refuse("a delay cannot be negative");
@@ -127,7 +128,8 @@ void check_target_role(std::vector<Problem>& out, const std::string& where, cons
   const bool is_server = std::ranges::count(names.servers, target) > 0 || parse_role_target(target);
   std::string_view needed;
   if (fault.kind == "connection-reset" || fault.kind == "release-race" ||
-      fault.kind == "sql-error" || fault.kind == "http-error") {
+      fault.kind == "sql-error" || fault.kind == "http-error" || fault.kind == "time-zone" ||
+      fault.kind == "upgrade" || fault.kind == "no-responders" || interrupts_work(fault.kind)) {
     if (!is_client) needed = "a client";
   } else if (fault.kind == "sigterm") {
     const bool is_program = is_server && is_real_server(service_of(scenario));
@@ -314,6 +316,9 @@ std::string harmless_to(const Scenario& scenario, std::string_view fault_kind) {
   }
   if (service == "none" && fault_kind == "release-race") {
     return fmt::format("{} needs a lock server, but the service is \"none\"", fault_kind);
+  }
+  if (fault_kind == "upgrade" && !service.empty() && scenario.programs.previous_command.empty()) {
+    return "upgrade needs the previous version's command, as in --set previous='./old-worker'";
   }
   if (fault_kind == "membership" && !service.empty() &&
       std::ranges::none_of(server_groups_of(scenario), &ServerGroup::can_change_members)) {

@@ -1,5 +1,7 @@
 #include "nemesis/node_trouble.hpp"
 
+#include "core/point.hpp"
+
 namespace lockstep {
 
 Fault draw_node_fault(std::string_view kind, Random& random, const std::vector<std::string>& among,
@@ -15,6 +17,14 @@ Undo start_again(const std::vector<sim::Node*>& targets) {
   return [targets] {
     for (sim::Node* node : targets) node->start();
   };
+}
+
+std::string call_of(const Fault& fault, const std::vector<sim::Node*>& targets) {
+  const std::string& step = fault.when.step;
+  const PointParts point =
+      is_point(step) ? parts_of_point(step.substr(point_prefix.size())) : PointParts();
+  const std::string call = point.sends + point.calls;
+  return names_of(targets) + "'s " + (call.empty() ? "next call" : call);
 }
 
 }  // namespace lockstep

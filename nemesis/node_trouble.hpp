@@ -15,4 +15,7 @@ Fault draw_node_fault(std::string_view kind, Random& random, const std::vector<s
 /// Starts each node again that is down.
 Undo start_again(const std::vector<sim::Node*>& targets);
 
+/// "client-1's GET /counter" for a fault at a point, or else "client-1's next call".
+std::string call_of(const Fault& fault, const std::vector<sim::Node*>& targets);
+
 }  // namespace lockstep

@@ -1,8 +1,10 @@
 // A rolling deploy. The process gets SIGTERM, is killed if it still runs after the grace period,
-// and is then restarted, whatever its exit code was.
+// and is then restarted, whatever its exit code was. SIGINT does the same, but most runtimes turn
+// it into an exception or a cancellation.
 
 #include <memory>
 
+#include "core/interruptions.hpp"
 #include "nemesis/node_trouble.hpp"
 
 namespace lockstep {
@@ -37,7 +39,14 @@ Undo inject_sigterm(sim::World& world, const Fault& fault, const std::vector<sim
     if (shutdown->has_fault_ended) return world.call_at(world.now(), [&node] { node.start(); });
     world.call_at(world.now() + downtime, finish);
   };
-  if (!node.send_sigterm(on_exit)) {
+  if (fault.kind == FaultKindId::sigint) {
+    shutdown->is_pending = false;
+    world.call_at(world.now() + delay_of_sigint, [&node, shutdown, on_exit, finish] {
+      if (shutdown->has_fault_ended) return;
+      shutdown->is_pending = node.send_sigterm(on_exit, sim::StopSignal::sigint);
+      if (!shutdown->is_pending) finish();
+    });
+  } else if (!node.send_sigterm(on_exit)) {
     finish();
     return [] {};
   }
@@ -57,7 +66,26 @@ std::string describe_sigterm(const Fault& fault, const std::vector<sim::Node*>& 
          " grace period";
 }
 
+Fault draw_sigint(Random& random, const Cluster& cluster, Duration within) {
+  return draw_node_fault("sigint", random, cluster.clients, within);
+}
+
+std::string describe_sigint(const Fault&, const std::vector<sim::Node*>& targets) {
+  return names_of(targets) + " was interrupted by SIGINT";
+}
+
 }  // namespace
+
+FaultKind faults::sigint() {
+  return {.name = "sigint",
+          .summary = "a real program gets SIGINT, SIGKILL after 30 s, and a restart",
+          .amount = "",
+          .only_by_name = true,
+          .draw = draw_sigint,
+          .tell = describe_sigint,
+          .inject = inject_sigterm,
+          .needs_program = true};
+}
 
 FaultKind faults::sigterm() {
   return {.name = "sigterm",

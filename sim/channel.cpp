@@ -122,10 +122,25 @@ void Channel::resume(int side) {
   if (half.slot == Agenda::none && !half.wire.empty()) arm(half);
 }
 
+void Channel::hold(int side) {
+  retain();
+  ++halves_[side].holds;
+}
+
+void Channel::let_go(int side) {
+  Half& half = halves_[side];
+  --half.holds;
+  for (std::size_t i = 0; i < half.wire.size(); ++i)
+    half.wire[i].arrives = std::max(half.wire[i].arrives, world_.now());
+  if (half.slot == Agenda::none && !half.wire.empty()) arm(half);
+  release();
+}
+
 void Channel::fire(void* who) {
   Half& half = *static_cast<Half*>(who);
   Channel& channel = *half.channel;
   half.slot = Agenda::none;
+  if (half.holds > 0) return;
   Segment segment = half.wire.pop();
   const bool more = !half.wire.empty();
   if (more) channel.arm(half);

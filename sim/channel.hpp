@@ -52,6 +52,7 @@ class Channel {
     Agenda::Slot slot = Agenda::none;
     WorldTime last_arrival{};
     bool stalled = false;
+    int holds = 0;  // see Channel::hold
     // the receiver's kernel
     Ring<Frame> inbox;
     Waiter* reader = nullptr;
@@ -77,6 +78,9 @@ class Channel {
   void send(int side, SegmentKind kind, Frame frame);
   /// The link towards `side` was mended: what waited for it goes on its way.
   void resume(int side);
+  /// Nothing more arrives at `side` until `let_go`, which delivers at once what has become due.
+  void hold(int side);
+  void let_go(int side);
   /// The application on `side` let go of its socket; `last` tells the peer, unless its machine lost
   /// power and does so `silently`.
   void detach(int side, bool silently, SegmentKind last = SegmentKind::finish);

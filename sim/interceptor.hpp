@@ -23,6 +23,10 @@ class Interceptor {
   virtual Action on_send(Channel& channel, int side, SegmentKind kind, const Frame& frame) = 0;
   /// Returns the errno with which the node's call fails, or 0.
   virtual int on_shared_disk(const Node& /*node*/, SharedDiskUse /*use*/) { return 0; }
+  /// The thread's call on the shared directory waits until this time, and then asks again.
+  virtual WorldTime holds_file_call_until(const Node& /*node*/, std::uint64_t /*thread*/) {
+    return {};
+  }
 };
 
 }  // namespace lockstep::sim

@@ -112,10 +112,10 @@ void Node::power_off() {
   report_exit();
 }
 
-bool Node::send_sigterm(std::function<void()> on_exit) {
+bool Node::send_sigterm(std::function<void()> on_exit, StopSignal signal) {
   if (!alive() || is_terminating() || (hooks_ == nullptr && !handles_sigterm_)) return false;
   on_exit_ = std::move(on_exit);
-  if (hooks_ != nullptr) hooks_->on_sigterm();
+  if (hooks_ != nullptr) hooks_->on_stop_signal(signal);
   return true;
 }
 

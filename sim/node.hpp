@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +36,15 @@ constexpr std::string_view name_of(NodeState state) {
 /// What a kernel does with a request for a connection. The client repeats a dropped request.
 enum class Admission : std::uint8_t { accept, refuse, drop };
 
+enum class StopSignal : std::uint8_t { sigterm, sigint };
+
+/// When a thread of a real program will wake up by itself.
+struct ProgramTimer {
+  WorldTime at{};
+  /// It is known to be no timer of the runtime, and no short poll.
+  bool is_of_program = false;
+};
+
 /// Decisions and events of the kernel that only a node with real programs cares about. They are
 /// also called while the node is paused.
 class KernelHooks {
@@ -43,7 +53,8 @@ class KernelHooks {
   /// `queued` connections to that port have arrived and wait for Env::accept.
   virtual Admission admit(NodeId from, Ports ports, std::size_t queued) = 0;
   virtual void on_wall_clock_set() = 0;
-  virtual void on_sigterm() {}
+  virtual void on_stop_signal(StopSignal /*signal*/) {}
+  virtual std::optional<ProgramTimer> next_timer() const { return std::nullopt; }
   virtual bool has_process(std::string_view /*name*/) const { return false; }
   /// Stops or continues the processes of that name, while the node's other processes run.
   virtual void set_paused(std::string_view /*name*/, bool /*is_paused*/) {}
@@ -58,6 +69,8 @@ struct ProgramTrouble {
   int failing_syncs = 0;
   int full_disks = 0;
   int removals = 0;  // from its cluster
+  int previous_versions = 0;
+  std::string time_zone{};  // of the processes that start; empty for the usual one
   /// The power loss at this time left a part of the unsynced writes on the disk.
   std::optional<SteadyTime> torn_at{};
 };
@@ -86,7 +99,7 @@ class Node final : public Env, public Runtime {
   void end_thread();
   /// Asks the process to exit. `on_exit` is called when it has ended, for whatever reason. Returns
   /// false, and does nothing, if no process can get the signal or if it already has it.
-  bool send_sigterm(std::function<void()> on_exit);
+  bool send_sigterm(std::function<void()> on_exit, StopSignal signal = StopSignal::sigterm);
   /// Makes a simulated process forget the signal. Returns false for a real program, which cannot.
   bool withdraw_sigterm();
   /// The task that is at this step, or else the next to reach it, waits for `end_step_delay`.

@@ -202,6 +202,15 @@ void World::reset_channels_of(Node& node) {
   }
 }
 
+std::vector<Channel*> World::channels_to(const Node& node) {
+  std::vector<Channel*> open;
+  for (Channel* channel = channels_; channel != nullptr; channel = channel->next_) {
+    if (&channel->node(1) == &node && channel->half(0).attached && channel->half(1).attached)
+      open.push_back(channel);
+  }
+  return open;
+}
+
 std::uint32_t World::trace(TraceKind kind, Node& node, NodeId peer, std::string text,
                            std::uint32_t cause) {
   TraceEntry entry;

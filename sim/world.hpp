@@ -176,6 +176,8 @@ class World {
   void adopt(Channel& channel);
   void disown(Channel& channel);
   void reset_channels_of(Node& node);
+  /// The connections that the node has accepted, and that neither side has closed.
+  std::vector<Channel*> channels_to(const Node& node);
   void send_datagram(Node& from, NodeId to, Frame frame);
   void keep_failure(std::exception_ptr failure) {
     if (!failure_) failure_ = std::move(failure);

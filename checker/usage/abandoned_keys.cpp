@@ -17,7 +17,7 @@ struct TakenKey {
 using TakenKeys = std::map<std::string_view, TakenKey>;
 
 bool ends_a_process(const FaultSpan& fault) {
-  return fault.kind == FaultKindId::crash || fault.kind == FaultKindId::sigterm;
+  return ends_process(fault.kind);
 }
 
 void follow_keys(const Event& event, TakenKeys& keys) {

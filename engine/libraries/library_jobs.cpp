@@ -92,30 +92,16 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
   if (library.has_measured_lease) std::erase(job.options.given, "lease");
   job.measures_margins = true;
   job.selection.is_all = false;
+  job.selection.accepts_dead_holders = library.lifetime == Lifetime::nothing;
   job.selection.risks.emplace(FaultId::contention);
   return job;
 }
 
-/// Turns the bug into a risk if a crash is all that leaves the lock stuck. Use it for a library
-/// that does not claim to free such a lock.
-void excuse_stuck_lock(TestReport& report) {
-  constexpr std::string_view stuck = "stuck-lock";
-  for (const auto& [fault, result] : report.results) {
-    if (result && result->id == stuck && !ends_program(fault)) return;
-  }
-  const auto excuse = [&](auto& failure) {
-    if (failure.id != stuck) return;
-    failure.id = name_of(FaultId::client_crash);
-    failure.kind = FindingKind::risk;
-  };
+void explain_accepted_deaths(TestReport& report) {
   for (Finding& finding : report.findings) {
-    if (finding.id == stuck)
+    if (finding.id == name_of(FaultId::client_crash) &&
+        finding.diagnosis.property == "deadlock-freedom")
       finding.diagnosis.fix = {.text = "The library does not claim to free it, so you must."};
-    excuse(finding);
-  }
-  for (auto& [summary, failure] : report.failures) excuse(failure);
-  for (auto& [fault, result] : report.results) {
-    if (result) excuse(*result);
   }
 }
 
@@ -157,7 +143,7 @@ bool test_library(const Library& library, const LibraryJob& job, JobObserver& ob
     if (job.end != Clock::time_point::max()) test.budget = job.end - Clock::now();
     FinishedTest finished = run_test(test, observer);
     finished.report.can_accept_risks = false;
-    if (library.lifetime == Lifetime::nothing) excuse_stuck_lock(finished.report);
+    explain_accepted_deaths(finished.report);
     // A test with findings stops its search before the end of its budget.
     const bool was_cut_short = finished.was_interrupted || finished.search.was_stopped;
     on_test(std::move(finished));

@@ -35,7 +35,7 @@ bool test_library(const deployment::Library& library, const LibraryJob& job, Job
 
 /// Whether the fault kills a client, so that no library can react to it.
 inline bool ends_program(FaultId fault) {
-  return fault == FaultId::client_crash || fault == FaultId::sigterm;
+  return fault == FaultId::client_crash || fault == FaultId::sigterm || fault == FaultId::sigint;
 }
 
 }  // namespace lockstep

@@ -132,6 +132,7 @@ TestReport coverage_report(const assess::Plan& plan, const assess::Findings& fin
     if (condition.id != FaultId::contention) report.faults.emplace(condition.summary);
   }
   report.blocked_by_crash = findings.blocked;
+  report.blocked_by_sigterm = findings.blocked_by_sigterm;
   // Without a lease, the setting of that name is only the time scale of the faults.
   const Claims& claims = find_backend(job.options.base.lock)->claims;
   report.has_no_lease = !type.is_program && (!claims.expires || claims.held_by_connection);

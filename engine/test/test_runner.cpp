@@ -41,7 +41,12 @@ std::unique_ptr<assess::NarrowedPlan> plan_for(const TestJob& job) {
   std::ranges::transform(job.saved, std::back_inserter(saved), &SavedRunOfTest::trial);
   const auto make = supports_default_faults(job.options.base) ? assess::plan_for_model
                                                               : assess::plan_for_programs;
-  return std::make_unique<assess::NarrowedPlan>(make(job.options, job.selection), job.selection,
+  assess::FaultSelection selection = job.selection;
+  // Accepting all risks must not hide a lock that was meant to have a lease.
+  const std::string crash(name_of(FaultId::client_crash));
+  selection.accepts_dead_holders |=
+      job.accepted.reasons.contains(crash) || std::ranges::count(job.accepted.typed, crash) > 0;
+  return std::make_unique<assess::NarrowedPlan>(make(job.options, selection), job.selection,
                                                 std::move(saved));
 }
 

@@ -28,7 +28,8 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
     return std::nullopt;
   // These are not about holds.
   if (verdict.property == "single-leader" || verdict.property == "servers-survive" ||
-      verdict.property == "no-message-storm" || verdict.property == "no-database-deadlock") {
+      verdict.property == "no-message-storm" || verdict.property == "no-database-deadlock" ||
+      verdict.property == "no-left-lock") {
     return std::nullopt;
   }
   if (outcome.faulty_hold && verdict.property == "belief-exclusion")

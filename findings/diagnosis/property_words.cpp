@@ -40,6 +40,8 @@ constexpr PropertyWords property_words[] = {
     {"permits-conserved", "the number of permits changes", "the number of permits changed"},
     {"no-torn-read", "a reader sees a partial update", "a reader saw a partial update"},
     {"deadlock-freedom", "the lock is stuck", "the lock was stuck"},
+    {"no-left-lock", "a lock stays taken while nobody holds it",
+     "the lock stayed taken while nobody held it"},
     {"no-wait-cycle", "clients wait for each other", "clients waited for each other"},
     {"no-livelock", "clients keep retrying without progress",
      "clients kept retrying without progress"},

@@ -36,7 +36,7 @@ Severity severity_of(const std::vector<std::string>& violated) {
   if (!worst_harm(violated).empty()) return Severity::harm;
   const bool stuck = any([](const std::string& property) {
     return blocks_progress(property) || property == "no-starved-writer" ||
-           property == "replicas-recover";
+           property == "replicas-recover" || property == "no-left-lock";
   });
   return stuck ? Severity::stuck : Severity::warning;
 }

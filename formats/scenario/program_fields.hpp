@@ -30,6 +30,8 @@ inline constexpr auto keys_of<ProgramRun> = std::tuple{
     key("file", &ProgramRun::file,
         "The lockstep.toml. Without [definition], it is read from `directory`."),
     key("command", &ProgramRun::command, "The command of each client, if no file describes it."),
+    key("previous", &ProgramRun::previous_command,
+        "The command of the previous version, for the fault `upgrade`."),
     key("directory", &ProgramRun::directory,
         "The directory of the programs. A relative path starts at the scenario file."),
     key("services", &ProgramRun::services, "The values of `--service`. A worker has redis."),
@@ -58,7 +60,11 @@ inline constexpr auto keys_of<ProgramRun> = std::tuple{
         "Start a program that has ended again after at most this time."),
     key("period", &ProgramRun::period, "How long a scheduled program leaves a free lock alone."),
     key("attempts", &ProgramRun::attempts, "The requests that ask for each reported lock."),
-    key("plain_keys", &ProgramRun::plain_keys, "The Redis keys that are no locks.")};
+    key("plain_keys", &ProgramRun::plain_keys, "The Redis keys that are no locks."),
+    key("released_locks", &ProgramRun::released_locks,
+        "The keys, rows and files that every hold releases without faults."),
+    key("release_time", &ProgramRun::release_time,
+        "The longest time for which one of them was then taken outside a hold.")};
 
 template <>
 inline constexpr auto keys_of<PointParts> = std::tuple{

@@ -8,7 +8,7 @@ namespace lockstep {
 std::vector<std::string> program_options_of(const Scenario& scenario) {
   if (!names_real_programs(scenario.lock)) return {};
   std::vector<std::string> names{"command", "directory",      "start_date", "all_waiters",
-                                 "turns",   "rival_interval", "period"};
+                                 "turns",   "rival_interval", "period",     "previous"};
   if (runs_deployment(scenario)) {
     names.insert(names.end(),
                  {"env", "read_tls", "bytecode", "quick_jit", "traffic", "active_loads",

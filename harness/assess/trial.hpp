@@ -36,6 +36,9 @@ struct PointFault {
   std::uint32_t position = 0;
   /// It waits for a hold of this lock, whose name is without IDs. Empty if any lock will do.
   std::string lock{};
+  // Of a race with a timer (plan/timer_races.hpp).
+  std::uint32_t earlier_timers = 0;
+  bool may_meet_renewal = false;
 };
 
 /// What the rivals of a client at some point do in a run without faults.

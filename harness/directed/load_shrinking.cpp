@@ -52,9 +52,8 @@ class LoadShrinker {
       if (unit_log_of(busy_).requests.empty()) return found;
       found = interruption();
     }
-    const bool ends_unit =
-        are_at_points && faults_.back().targets.front() == "self" &&
-        (faults_.back().kind == FaultKindId::crash || faults_.back().kind == FaultKindId::sigterm);
+    const bool ends_unit = are_at_points && faults_.back().targets.front() == "self" &&
+                           ends_process(faults_.back().kind);
     const bool may_lose_lock = are_at_points && !is_short_pause && !ends_unit;
     if (!found && may_lose_lock) found = race(true, runs_);
     if (!found && !options_.needs_faults) found = failure_without_faults();

@@ -117,6 +117,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
   if (progress.shared_file == CallProgress::SharedFile::latency_due) {
     shared_file_calls_.before_call(thread);
     co_await run_at(thread, env_.steady_now() + draw_shared_file_latency(env_.random()));
+    co_await wait_while_file_call_is_held(thread);
     progress.shared_file = CallProgress::SharedFile::latency_passed;
     last_shared_file_call_ = node().world().now();
     announce_request(thread);
@@ -126,6 +127,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
     thread.history.free_lookups = 0;
     progress.reply = co_await find_syscall(thread.number())->wait(*this, thread);
     thread.ready = nullptr;
+    thread.times_out_at = SteadyTime::max();
     if (std::exchange(thread.interrupted, false)) progress.reply = interrupted_reply(thread);
   }
   if (thread.process->is_stopped) co_await run_at(thread, env_.steady_now());
@@ -297,6 +299,8 @@ Task<bool> Kernel::wait_until(Thread& thread, Deadline deadline) {
   if (thread.interrupted || (reads_signals && thread.ready())) co_return true;
   const Task<void> alarm = wake_at(thread, deadline);
   if (deadline != never) alarm.frame().resume();
+  thread.times_out_at = clocks_.on_steady_clock(deadline);
+  thread.timeout = thread.times_out_at - env_.steady_now();
   while (!clocks_.passed(deadline)) {
     thread.runs_at = clocks_.on_steady_clock(deadline);
     co_await thread.woken.wait();

@@ -123,11 +123,13 @@ class Kernel final : private sim::KernelHooks {
  private:
   sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;
   void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
-  void on_sigterm() override;
+  void on_stop_signal(sim::StopSignal signal) override;
+  std::optional<sim::ProgramTimer> next_timer() const override;
   void fail_next_call(CallFailure failure, const std::function<void()>& done) override {
     if (run_.on_call_failure) run_.on_call_failure(env_, failure, done);
   }
-  Task<void> deliver_sigterm();
+  Task<void> deliver_stop_signal(int signal);
+  Task<void> wait_while_file_call_is_held(Thread& thread);
   bool has_process(std::string_view name) const override;
   void set_paused(std::string_view name, bool is_paused) override;
   std::vector<Process*> processes_named(std::string_view name) const;
@@ -193,7 +195,7 @@ class Kernel final : private sim::KernelHooks {
   AsyncIo async_io_{*this};
   SharedFileCalls shared_file_calls_{*this};
   SqliteCalls sqlite_calls_{*this};
-  Task<void> sigterm_{nullptr};
+  Task<void> stop_signal_{nullptr};
   std::vector<Task<void>> continuations_;
 };
 

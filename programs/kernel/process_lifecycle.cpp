@@ -399,21 +399,21 @@ void Kernel::end_process(Process& process, const Thread* caller) {
   ended_.notify();
 }
 
-void Kernel::on_sigterm() {
-  sigterm_ = deliver_sigterm();
-  sigterm_.frame().resume();
+void Kernel::on_stop_signal(sim::StopSignal signal) {
+  stop_signal_ = deliver_stop_signal(signal == sim::StopSignal::sigint ? SIGINT : SIGTERM);
+  stop_signal_.frame().resume();
 }
 
 /// As in a container, only the first process gets the signal. Every thread is blocked in a syscall
 /// at this point, so the handler runs at the same instruction in each run.
-Task<void> Kernel::deliver_sigterm() {
+Task<void> Kernel::deliver_stop_signal(int signal) {
   co_await env_.sleep_for(0s);  // If the node is paused, this waits until it resumes.
-  if (!finished_ && !processes_.empty()) start_->finish("it gets SIGTERM while it starts");
+  if (!finished_ && !processes_.empty()) start_->finish("it gets a signal while it starts");
   if (finished_ || processes_.empty()) co_return;
   Process& process = *processes_.front();
-  if (process.is_stopped) co_return process.deferred_signals.push_back(SIGTERM);
-  const bool dies = is_fatal(process, SIGTERM);
-  ::kill(process.pid, SIGTERM);
+  if (process.is_stopped) co_return process.deferred_signals.push_back(signal);
+  const bool dies = is_fatal(process, signal);
+  ::kill(process.pid, signal);
   if (dies) co_return end_process(process, nullptr);
   signal_sent();
   wake_ready_threads();

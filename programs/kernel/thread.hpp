@@ -126,8 +126,11 @@ struct Thread {
   bool exited = false;
   CallProgress progress;
   ThreadHistory history;
-  Duration stall{};                        // before its next syscall, because it was preempted
-  SteadyTime runs_at = SteadyTime::max();  // when it runs again, if that is known
+  Duration stall{};                             // before its next syscall, because it was preempted
+  SteadyTime runs_at = SteadyTime::max();       // when it runs again, if that is known
+  SteadyTime times_out_at = SteadyTime::max();  // the end of its current wait
+  Duration timeout{};                           // the length of that wait
+  bool has_spoken = false;                      // It has sent a request, or printed something.
   PendingClone pending_clone;
   Thread* vfork_parent = nullptr;
   std::uint64_t clear_at_exit = 0;  // On exit, Linux clears this word for pthread_join.

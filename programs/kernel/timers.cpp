@@ -45,6 +45,15 @@ Timer* Timers::find(const Descriptor& file) const {
   return id == 0 || found == timers_.end() ? nullptr : found->get();
 }
 
+SteadyTime Timers::next_expiration() const {
+  SteadyTime next = SteadyTime::max();
+  for (const auto& timer : timers_) {
+    if (!timer->process->exited && !kernel_.clocks().passed(timer->next))
+      next = std::min(next, kernel_.clocks().on_steady_clock(timer->next));
+  }
+  return next;
+}
+
 void Timers::on_wall_clock_set() {
   for (const auto& timer : timers_) {
     if (!timer->cancels_on_clock_set) continue;

@@ -54,6 +54,8 @@ class Timers {
   void arm(Timer& timer, const itimerspec& set, bool absolute);
   /// The time until the next expiration, and the interval.
   itimerspec left(const Timer& timer) const;
+  /// The earliest expiration of any timer.
+  SteadyTime next_expiration() const;
 
  private:
   Task<void> run(Timer& timer);

@@ -250,6 +250,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
     if (thread.progress.must_yield || is_synchronous(request, file)) return std::nullopt;
     return write_file(kernel, request, file);
   }
+  thread.has_spoken |= is_output;
   if (is_output) return std::nullopt;
   if (file.is(S_IFSOCK)) {
     Socket* const socket = kernel.network().find(file.status.stx_ino);

@@ -24,6 +24,7 @@ namespace {
 /// as GET, so Redis's inline commands do not count.
 bool begins_store_protocol(std::string_view bytes, bool is_from_server) {
   protocols::EventList events;
+  events.has_store = false;
   protocols::Conversation conversation(events);
   is_from_server ? conversation.from_server(bytes) : conversation.from_client(bytes);
   const Protocol protocol = conversation.protocol();
@@ -166,7 +167,10 @@ std::unique_ptr<programs::Tap> WorkerCluster::watch_points(Env& env,
   if (group_of_node(peer) == group_of_node(env.name())) return tap;
   if (end.is_server) return points_->watch_answers(env, std::move(tap));
   const bool is_one_of_many = clients_.contains(end.peer) || !role_of(end.peer).cluster.empty();
-  return points_->watch_requests(env, is_one_of_many ? group_of_node(peer) : peer, std::move(tap));
+  using Origin = ObservedConnection::Origin;
+  return points_->watch_requests(
+      env, is_one_of_many ? group_of_node(peer) : peer, std::move(tap),
+      role_of(env.id()).origin == Origin::application && role_of(end.peer).origin == Origin::server);
 }
 
 events::NodeRole WorkerCluster::role_of(NodeId node) const {
@@ -181,7 +185,8 @@ void WorkerCluster::watch_shared_files() {
   if (programs_.on_shared_file_call) return;
   const bool counts = std::ranges::any_of(
       host_->scenario.faults, [](const Fault& fault) { return fault.when.step == command_step; });
-  if (!counts && !world_->tracing() && !points_) return;
+  const bool has_checked_locks = !host_->scenario.programs.released_locks.empty();
+  if (!counts && !world_->tracing() && !points_ && !has_checked_locks) return;
   programs_.on_shared_file_call = [this, counts](Env& env, Event call) {
     if (world_->tracing()) {
       const std::string result = call.result.text.empty() ? "" : " = " + call.result.text;

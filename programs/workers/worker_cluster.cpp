@@ -17,6 +17,7 @@
 #include "formats/wording/program_error.hpp"
 #include "programs/sandbox/open_files.hpp"
 #include "programs/workers/http_resource.hpp"
+#include "programs/workers/interrupted_holds.hpp"
 #include "programs/workers/simulated_redis.hpp"
 #include "programs/workers/start_date.hpp"
 #include "programs/workers/unwound_holds.hpp"
@@ -302,6 +303,7 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
     points_->on_hold(world_->node(client.seen.node));
   }
   released_late_.merge(client.session->released_late());
+  std::ranges::copy(client.session->take_replaced_holds(), std::back_inserter(replaced_));
   if (const std::string& lock = client.session->ambiguous_lock(); !lock.empty()) {
     problems_.distrust = fmt::format(
         "{} released {} more often than it acquired it, so a `holds` line with \"for\" may have "
@@ -352,6 +354,7 @@ void WorkerCluster::leave(Record& record) {
   log->refused_exits = refused_exits_;
   log->failed_disk_calls = failed_disk_calls_;
   for (const std::uint64_t section : unwound_) end_hold_at_release(section, *log, record);
+  end_interrupted_holds(replaced_, *log, record);
   if (points_) points_->complete(*log);
   record.events = log;
   record.starvation = starved_;

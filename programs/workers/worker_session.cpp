@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "programs/workers/interrupted_holds.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::workers {
@@ -40,6 +41,7 @@ void WorkerSession::on_holds(const ProtocolMessage& message) {
   std::erase_if(holds_, [&](const Hold& hold) {
     return hold.lock == message.lock && hold.until && *hold.until <= env_.steady_now();
   });
+  end_interrupted_hold(message);
   std::optional<SteadyTime> until;
   if (message.lasts) until = env_.steady_now() + *message.lasts;
   // A watchdog thread may renew a hold without knowing its holder's name.
@@ -58,6 +60,17 @@ void WorkerSession::on_holds(const ProtocolMessage& message) {
   if (has_other_mode) return begin_hold(message, until, held->owner);
   ++held->depth;
   if (awaited("acquire", message.lock) != nullptr) finish(OpType::ok);
+}
+
+void WorkerSession::end_interrupted_hold(const ProtocolMessage& message) {
+  const Hold* const hold = find_hold(message, message.holder);
+  if (hold == nullptr || message.lasts ||
+      last_interruption_of(host_.record.beliefs.at(hold->section - 1), host_.record) == never)
+    return;
+  host_.pen.disbelieve(hold->section);
+  replaced_.push_back(hold->section);
+  tallies_[message.lock].unreleased -= static_cast<std::int64_t>(hold->depth);
+  forget(*hold);
 }
 
 void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until,

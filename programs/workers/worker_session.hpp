@@ -49,6 +49,8 @@ class WorkerSession {
   /// Holds that ended with a child process, but that the program released later. They lasted until
   /// then, because the child had only acquired the lock for its parent.
   std::map<std::uint64_t, WorldTime>& released_late() { return released_late_; }
+  /// The sections of the interrupted holds that a new one has ended since the last call.
+  std::vector<std::uint64_t> take_replaced_holds() { return std::exchange(replaced_, {}); }
   /// A lock that it released more often than it acquired it, after renewals. Those may have been
   /// the holds of other threads. Empty if there is none.
   const std::string& ambiguous_lock() const { return ambiguous_lock_; }
@@ -76,6 +78,8 @@ class WorkerSession {
   };
 
   void on_holds(const ProtocolMessage& message);
+  /// A program that has caught an exception may never print `releases` for that hold.
+  void end_interrupted_hold(const ProtocolMessage& message);
   void on_releases(const ProtocolMessage& message);
   void on_released(const ProtocolMessage& message);
   void on_lost(const ProtocolMessage& message);
@@ -103,6 +107,7 @@ class WorkerSession {
   std::optional<Op> pending_;  // a history allows one open operation for each process
   std::map<std::pair<std::string, std::string>, WorldTime> wanted_;  // by lock and holder
   std::map<std::uint64_t, WorldTime> released_late_;                 // by section
+  std::vector<std::uint64_t> replaced_;
   int speaker_ = 0;  // the process that printed the current message
   std::map<std::string, Tally> tallies_;
   std::string ambiguous_lock_;

@@ -108,6 +108,8 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
   std::string rows;
   for (const auto& [fault, result] : report.results) {
     std::string margin = fault == FaultId::client_crash ? blocked_text(report) : "";
+    if (fault == FaultId::sigterm && report.blocked_by_sigterm)
+      margin = "blocked for " + format_rounded(*report.blocked_by_sigterm) + " after SIGTERM";
     const std::string word = result_word(result);
     // Real programs get one amount of drift, and a model gets many.
     if (fault == FaultId::clock_drift && !result && report.lease && !report.points.empty())

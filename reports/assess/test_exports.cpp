@@ -38,6 +38,8 @@ void write_results(JsonWriter& json, const TestReport& report) {
   }
   json.end().key("blocked_by_crash_ms");
   report.blocked_by_crash ? json.value(*report.blocked_by_crash / 1ms) : json.null();
+  if (report.blocked_by_sigterm)
+    json.field("blocked_by_sigterm_ms", *report.blocked_by_sigterm / 1ms);
 }
 
 void write_finding(JsonWriter& json, const Finding& finding) {

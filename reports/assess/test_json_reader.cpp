@@ -135,6 +135,8 @@ TestReport report_in(const nlohmann::json& json) {
   }
   const nlohmann::json blocked = json.value("blocked_by_crash_ms", nlohmann::json());
   if (!blocked.is_null()) report.blocked_by_crash = milliseconds_in(blocked);
+  if (json.contains("blocked_by_sigterm_ms"))
+    report.blocked_by_sigterm = milliseconds_in(json.at("blocked_by_sigterm_ms"));
   for (const nlohmann::json& one : json.value("saved_findings", nlohmann::json::array())) {
     const auto* const result =
         std::ranges::find(saved_result_names, one.at("result").get<std::string>());

@@ -245,9 +245,9 @@ class Director final : public FaultDirector, private DirectorState {
     injected_at_ = now;
     if (fault.kind == FaultKindId::message_delay)
       delivered_at_ = now + fault.lasts + Duration(fault.amount);
-    latest_end_ = std::max(
-        latest_end_,
-        now + fault.lasts + (fault.kind == FaultKindId::sigterm ? grace_period : longest_overrun));
+    const bool is_signal = fault.kind == FaultKindId::sigterm || fault.kind == FaultKindId::sigint;
+    latest_end_ =
+        std::max(latest_end_, now + fault.lasts + (is_signal ? grace_period : longest_overrun));
     return fault;
   }
 

@@ -15,6 +15,7 @@ struct FaultSelection {
   std::set<FaultId> risks{};
   std::set<std::string, std::less<>> names{};    // They select the faults of a cluster.
   std::set<std::string, std::less<>> recipes{};  // values of ClusterRecipe::summary
+  bool accepts_dead_holders = false;             // see LockType::may_outlive_holder
 
   /// Adds one word of --faults.
   void add(const std::string& name) {

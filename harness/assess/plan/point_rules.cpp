@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/interruptions.hpp"
 #include "core/redis_fault.hpp"
 #include "core/scenario.hpp"
 #include "core/shared_disk.hpp"
@@ -125,8 +126,14 @@ PointFaults sql_timeouts(const Point& point, const Profile&, const Scenario&) {
 }
 
 PointFaults http_errors(const Point& point, const Profile&, const Scenario& scenario) {
-  if (point.protocol != Protocol::http || !calls_a_server(point, scenario)) return {};
+  if (!is_over_http(point.protocol) || !calls_a_server(point, scenario)) return {};
   return once_and_twice(on_self("http-error"), point.changes && point.recurs);
+}
+
+/// A client can do nothing about a release that fails.
+PointFaults missing_responders(const Point& point, const Profile&, const Scenario&) {
+  if (point.protocol != Protocol::nats || !point.uses_lock || point.ends_something) return {};
+  return {on_self("no-responders")};
 }
 
 /// Each error lasts for the call and for a sync after it, but too briefly for a lease to expire.
@@ -159,12 +166,53 @@ PointFaults redis_errors(const Point& point, const Profile& profile, const Scena
   return faults;
 }
 
-PointFaults release_races(const Point& point, const Profile& profile, const Scenario&) {
-  if (!profile.uses_resource || profile.servers.empty() || point.kind != PointVisit::Kind::hold) {
+/// The reply waits for a timer at each request that matters to a lock. The request itself waits
+/// only if it is about the lock, because a write that arrives after its timeout is `delayed-write`.
+PointFaults timer_races(const Point& point, const Profile& profile, const Scenario& scenario) {
+  const LockType& type = profile.type;
+  const bool is_file_call = point.protocol == Protocol::file;
+  if (!type.is_program || !profile.has_holds || (point.server.empty() && !is_file_call) ||
+      !(point.changes || point.is_in_hold))
     return {};
-  }
-  const Duration limit = profile.type.lease * 17 / 20;
-  return {on_self("release-race", limit), on_self("release-race", limit, "slow-reply")};
+  // A lease that runs out is a limit of the design, which other faults show.
+  const Duration lease = type.lease_is_known ? type.lease * 17 / 20 - profile.work : usual_timeout;
+  const Duration limit = type.renews ? std::max(lease, type.lease / 2) : lease;
+  if (limit <= timer_race::longest_search) return {};
+  const auto race = [&](std::string_view detail) {
+    return on_self("timer-race", rounded_up(std::min(limit, usual_timeout) + 100ms),
+                   std::string(detail));
+  };
+  if (is_file_call)
+    return point.uses_lock ? PointFaults{race(timer_race::call_after)} : PointFaults{};
+  PointFaults faults{race(timer_race::reply_after)};
+  faults.front().may_meet_renewal = point.is_in_hold && !point.uses_lock && point.changes;
+  const bool may_be_about_lock = type.hides_grants && point.changes && !profile.has_invariants &&
+                                 calls_a_server(point, scenario);
+  if (point.uses_lock || may_be_about_lock) faults.push_back(race(timer_race::call_after));
+  // Only the last renewal of a hold has the end of the work among its next timers.
+  for (PointFault& fault : faults) fault.position = point.renews ? point.visits_per_hold : 0;
+  return faults;
+}
+
+/// `connection-reset` and `sql-error` make the calls to the lock's own store fail.
+PointFaults work_errors(const Point& point, const Profile& profile, const Scenario& scenario) {
+  if (!point.is_in_hold || point.kind != PointVisit::Kind::request || point.server.empty())
+    return {};
+  const bool may_keep_lock =
+      calls_a_server(point, scenario) &&
+      (profile.lock_stores.empty() || profile.lock_stores.contains(point.server));
+  return may_keep_lock ? PointFaults{} : PointFaults{on_self("work-error")};
+}
+
+PointFaults interrupts(const Point& point, const Profile& profile, const Scenario&) {
+  if (!profile.type.is_program || !works_under_lock(point) || point.uses_lock) return {};
+  return {on_self("sigint", restart_time)};
+}
+
+PointFaults disconnects(const Point& point, const Profile& profile, const Scenario&) {
+  if (!profile.has_callers || !(point.is_in_hold || point.uses_lock) || point.ends_something)
+    return {};
+  return {on_self("disconnect")};
 }
 
 /// Without a known lock, there may still be a timeout after which another client takes over.
@@ -358,10 +406,14 @@ const PointRule all_point_rules[] = {
     {conditions::client_crash, Rank::not_for_clusters, crashes_in_slow_broadcasts},
     {conditions::sql_error, Rank::not_for_clusters, sql_errors, true},
     {conditions::http_error, Rank::not_for_clusters, http_errors, true},
+    {conditions::no_responders, Rank::usual, missing_responders, true},
     {conditions::disk_error.with(Stress::failed_call), Rank::not_for_clusters, disk_errors, true},
     {conditions::sigterm, Rank::on_request_for_clusters, deploys},
     {conditions::redis_error, Rank::not_for_clusters, redis_errors},
-    {conditions::release_race, Rank::not_for_clusters, release_races},
+    {conditions::work_error, Rank::usual, work_errors},
+    {conditions::timer_race, Rank::on_request_for_clusters, timer_races},
+    {conditions::sigint, Rank::on_request_for_clusters, interrupts, false, nullptr, 1},
+    {conditions::disconnect, Rank::on_request_for_clusters, disconnects},
     {conditions::server_restart.assumed_away(), Rank::not_for_clusters, restarts},
     {conditions::long_work, Rank::on_request_for_clusters, long_work, true},
     {conditions::sql_timeout, Rank::not_for_clusters, sql_timeouts},

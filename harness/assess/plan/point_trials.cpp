@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/fault_kinds.hpp"
+#include "core/interruptions.hpp"
 #include "core/scenario.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
@@ -331,6 +331,8 @@ Trial trial_without_attempts(const Observation& seen, const Profile& profile,
       profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
   Trial empty{.scenario = seen.scenario,
               .conditions = {loses_state ? conditions::lost_state.assumed_away() : rule.condition},
+              // Whatever a lease allows under these faults, a pause or a reset shows more simply.
+              .reports_risks = !interrupts_work(name_of(rule.condition.id)),
               .pacing = pacing_of(seen, profile, rule),
               .seeks_new_points = rule.reveals_points && !is_cluster};
   // Only an invariant can depend on how long the programs run.

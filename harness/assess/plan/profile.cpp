@@ -103,6 +103,9 @@ void describe_request(Point& point, const Event& event) {
   point.changes |= may_change(event);
   point.renews |= point.is_in_hold && std::ranges::count(event.locks, LockOperation::Kind::renew,
                                                          &LockOperation::kind) > 0;
+  point.uses_lock |= std::ranges::any_of(event.locks, [](const LockOperation& lock) {
+    return lock.kind != LockOperation::Kind::check && lock.scope != Scope::transaction;
+  });
   point.overwrites |=
       event.locks.empty() && std::ranges::any_of(event.accesses, [](const auto& one) {
         return one.kind == Access::overwrite || one.kind == Access::remove;
@@ -148,7 +151,15 @@ bool reaches_beyond_store(const ObservedGrant& grant, const EventLog& log) {
 }
 
 bool is_of_session(const ObservedGrant& grant, const Record& record) {
-  return is_coordination(record.events->events[grant.hold.acquire].protocol);
+  const Protocol protocol = record.events->events[grant.hold.acquire].protocol;
+  return is_coordination(protocol) ||
+         (protocol == Protocol::consul && grant.scope == Scope::row);
+}
+
+/// Consul keeps a session for twice its TTL, and then keeps its keys locked for 15 s by default.
+Duration expiry_delay_of(const ObservedGrant& grant, const Record& record) {
+  const bool is_consul = record.events->events[grant.hold.acquire].protocol == Protocol::consul;
+  return is_consul ? grant.hold.lease + 15s : session_tick;
 }
 
 void learn_lock(const Record& record, Profile& profile) {
@@ -163,7 +174,7 @@ void learn_lock(const Record& record, Profile& profile) {
     if (is_of_session(*grant, record)) {
       // With reported holds, a probe measures how long the server really keeps the session.
       if (profile.reports_holds) continue;
-      profile.expiry_delay = session_tick;
+      profile.expiry_delay = expiry_delay_of(*grant, record);
       longest = std::max(longest, lease);
       continue;
     }
@@ -212,7 +223,8 @@ void learn_servers(const Outcome& outcome, Profile& profile) {
     add(profile.servers, connection.server);
     // ZooKeeper and etcd may have a lock that the run does not prove.
     profile.has_unreadable_protocol |=
-        !connection.is_readable || is_coordination(connection.protocol);
+        !connection.is_readable || is_coordination(connection.protocol) ||
+        connection.protocol == Protocol::consul;
     // What only answers HTTP is another party's API, unless it may be the lock service.
     if (connection.protocol != Protocol::http || profile.reports_holds)
       add(profile.stores, connection.server);
@@ -303,7 +315,8 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   Profile profile{.type = std::move(type),
                   .reports_holds = reports_holds(record),
                   .has_invariants = !record.application.invariants.empty(),
-                  .uses_resource = !record.resource.empty()};
+                  .uses_resource = !record.resource.empty(),
+                  .has_callers = !record.application.requests.empty()};
   const std::vector<Hold> holds = holds_of(record);
   profile.has_holds = !holds.empty();
   if (profile.has_holds) profile.first_hold = holds.front().from;

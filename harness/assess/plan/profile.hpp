@@ -34,6 +34,7 @@ struct Point {
   bool is_in_transaction = false;
   bool ends_something = false;  // a transaction or a hold
   bool renews = false;
+  bool uses_lock = false;     // It acquires, renews or releases one.
   bool creates_file = false;  // or a directory or a link, if it does not exist
   bool writes_file = false;
   Rivalry rivalry{};
@@ -62,6 +63,7 @@ struct Profile {
   bool reports_holds = false;
   bool has_invariants = false;
   bool uses_resource = false;
+  bool has_callers = false;  // A load sends it HTTP requests.
   bool has_unreadable_protocol = false;
   /// Only a crashed holder's restart freed the lock, so `type.lease` is the time that it was down.
   bool awaits_restart = false;

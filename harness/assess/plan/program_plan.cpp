@@ -9,6 +9,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/usage/holders.hpp"
+#include "checker/usage/left_locks.hpp"
 #include "checker/usage/peers.hpp"
 #include "core/cut.hpp"
 #include "core/scenario.hpp"
@@ -19,8 +20,10 @@
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
 #include "harness/assess/plan/protocol_trials.hpp"
+#include "harness/assess/plan/replica_trials.hpp"
 #include "harness/assess/plan/rival_loads.hpp"
 #include "harness/assess/plan/role_trials.hpp"
+#include "harness/assess/plan/timer_races.hpp"
 #include "harness/assess/plan/turns.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
@@ -94,6 +97,7 @@ class ProgramPlan final : public Plan {
     }
     LockType& type = profile_.type;
     type.is_program = backend_.guests != nullptr;
+    type.may_outlive_holder = selection_.accepts_dead_holders;
     type.lease_is_known = is_given(backend_.lease);
     const bool has_lease = base.lock_settings.contains(backend_.lease);
     type.lease = has_lease ? base.lock_settings.duration(backend_.lease) : usual_lease;
@@ -174,6 +178,8 @@ class ProgramPlan final : public Plan {
   std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run,
                                bool is_conclusive) const override {
     std::vector<Trial> trials = retries_of(trial, run, is_conclusive);
+    if (is_conclusive)
+      std::ranges::move(further_timer_races(trial, run), std::back_inserter(trials));
     if (!trial.seeks_new_points || !is_conclusive) return trials;
     std::ranges::move(
         trials_at_new_points(trial, run, recurring_.empty() ? known_ : recurring_, profile_),
@@ -464,6 +470,7 @@ class ProgramPlan final : public Plan {
     name_plain_keys(scenario);
     add_rivals(scenario);
     add_learned_turns(scenario, *observed_);
+    learn_releases(observed_->record, scenario.programs);
   }
 
   std::vector<Trial> faults() {
@@ -476,6 +483,7 @@ class ProgramPlan final : public Plan {
     std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     lists.push_back(role_trials());
+    lists.push_back(replica_trials(*observed_, profile_));
     lists.push_back(protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_),
                                     selection_, profile_.type.tolerated_delay));
     std::vector<Trial> trials = other_timings();

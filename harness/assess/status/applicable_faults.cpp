@@ -25,10 +25,16 @@ TargetParts parts_of_model(const Scenario& base, const Backend& backend) {
   return {.has_sql = is_sql_database,
           .has_redis = harmless_to(base.lock, "redis-error").empty(),
           .has_http = is_cloud_store || backend.product == "etcd" || backend.product == "consul",
+          .has_nats = false,
           .has_server = servers > 0,
           .has_linked_servers = has_linked_servers,
           .has_cluster = has_linked_servers,
-          .has_renewal = is_plugin || !aim::renewing_step(backend).empty()};
+          .has_renewal = is_plugin || !aim::renewing_step(backend).empty(),
+          .has_programs = false,
+          .has_replicas = false,
+          .has_calls_in_work = false,
+          .has_callers = false,
+          .has_previous_version = false};
 }
 
 TargetParts parts_of_programs(const Scenario& base, const TestEvidence& evidence) {
@@ -41,12 +47,20 @@ TargetParts parts_of_programs(const Scenario& base, const TestEvidence& evidence
   // Datagrams leave no events, so a program that shows neither may use the network.
   return {.has_sql = std::ranges::any_of(used, is_sql),
           .has_redis = used.contains(Protocol::redis),
-          .has_http = used.contains(Protocol::http),
+          .has_http = std::ranges::any_of(used, is_over_http),
+          .has_nats = used.contains(Protocol::nats),
           .has_network = has_server || sends_requests || !uses_files,
           .has_server = has_server,
           .has_disk = has_server || uses_files,
           .has_linked_servers = has_cluster || evidence.has_linked_servers,
-          .has_cluster = has_cluster};
+          .has_cluster = has_cluster,
+          .has_renewal = false,
+          .has_replicas = node_names(base).clients.size() > 1,
+          // Any second server may be one of the work.
+          .has_calls_in_work =
+              std::ranges::any_of(used, is_over_http) || node_names(base).servers.size() > 1,
+          .has_callers = !evidence.loads.empty(),
+          .has_previous_version = !base.programs.previous_command.empty()};
 }
 
 }  // namespace

@@ -36,6 +36,7 @@ constexpr BugRule bug_rules[] = {
     {"token-order", "token-order", Allowance::grant_is_lost},
     {"leader-per-term", "token-order", Allowance::grant_is_lost},
     {"deadlock-freedom", "stuck-lock", Allowance::anything},
+    {"no-left-lock", "left-lock", Allowance::anything},
     {"no-starved-writer", "starvation", Allowance::grant_is_lost},
     {"bounded-wait", "starvation", Allowance::lease_expires},
     {"replicas-recover", "no-recovery", Allowance::anything},
@@ -156,6 +157,11 @@ class Classifier {
   }
 
   const Verdict* damage(std::string_view property) const {
+    // The resource stands in for a program's data, so a worker need not check its replies.
+    const bool had_failed_work =
+        std::ranges::count(record_.faults, name_of(FaultKindId::work_error), &FaultSpan::kind) > 0;
+    if (had_failed_work && property != "invariants" && violated("belief-exclusion") == nullptr)
+      return nullptr;
     return is_damage(property, outcome_.scenario.resource) ? violated(property) : nullptr;
   }
 
@@ -205,6 +211,23 @@ class Classifier {
             waits_for_lost_data(record_, fault));
   }
 
+  /// Whether the fault has ended a client of a lock that has no lease by design. A program may also
+  /// exit because of an error that the fault has caused.
+  bool is_accepted_death(const FaultSpan& fault) const {
+    const std::string& target = fault.targets.front();
+    const auto sets_lease = [](const Event& event) {
+      return std::ranges::any_of(event.locks, [](const auto& lock) { return lock.lease > 0s; });
+    };
+    if (!type_.may_outlive_holder || std::ranges::count(record_.processes, target) == 0 ||
+        !record_.events || std::ranges::any_of(record_.events->events, sets_lease))
+      return false;
+    return ends_process(fault.kind) ||
+           std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
+             return hold.end == BeliefEnd::crashed && client_of(hold.process) == target &&
+                    hold.from <= fault.from && fault.from <= hold.to;
+           });
+  }
+
   /// A model's conditions are known from its trial, and a program's from the faults that remain.
   Excuse excuse_for(const Verdict& violation) const {
     Excuse excuse;
@@ -234,6 +257,8 @@ class Classifier {
       }
       if (is_about_progress && may_have_lost_needed_data(fault, condition))
         allowance = Allowance::anything;
+      if (is_about_progress && is_accepted_death(fault))
+        return {Allowance::anything, FaultId::client_crash};
       if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
       consider(condition, allowance);
     }

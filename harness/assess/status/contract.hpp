@@ -28,6 +28,8 @@ struct LockType {
   /// The catalog has a lock without this one's defect, so trusting a client's clock is avoidable.
   bool has_corrected_lock = false;
   Duration lease_error{};  // A lease that was measured may be shorter by this much.
+  /// The user has accepted `client-crash`, so a lock without a lease may stay taken after one.
+  bool may_outlive_holder = false;
 };
 
 Allowance allowance_of(const Condition& condition, GrantLifetime lifetime);

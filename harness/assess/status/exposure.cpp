@@ -113,7 +113,7 @@ std::optional<Duration> time_blocked_by_crash(const Record& record) {
     const Duration wait = next->from - hold->to;
     const bool had_other_fault = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
       return fault.from < next->from &&
-             (fault.kind == FaultKindId::crash ? fault.from : fault.to) > hold->to + 1ms;
+             (ends_process(fault.kind) ? fault.from : fault.to) > hold->to + 1ms;
     });
     if (!had_other_fault && was_wanted(record, hold->lock, next->from - wait / 4, next->from))
       longest = std::max(longest.value_or(wait), wait);

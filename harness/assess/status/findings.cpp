@@ -4,6 +4,7 @@
 
 #include "checker/check_result.hpp"
 #include "checker/violation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/point.hpp"
 #include "harness/assess/plan/profile.hpp"
 #include "harness/assess/status/exposure.hpp"
@@ -167,6 +168,31 @@ SeenLocks locks_of_run(const Outcome& outcome, const std::optional<Symptom>& sym
   return seen;
 }
 
+/// Faults of one sort usually show the same bug. Combinations have the sort of a hold-up.
+enum class FaultSort : std::uint8_t { hold_up, death, failed_call, server, clock, upgrade };
+
+FaultSort sort_of(const Condition& condition) {
+  const FaultType& type = fault_type(condition.id);
+  if (type.id == FaultId::upgrade) return FaultSort::upgrade;
+  if (type.stress == Stress::clock || type.id == FaultId::time_zone) return FaultSort::clock;
+  if (type.hits_client && ends_process(type.kinds.front())) return FaultSort::death;
+  if (type.precondition == Precondition::call_met_it || type.stress == Stress::failed_call)
+    return FaultSort::failed_call;
+  return type.stress == Stress::none || type.stress == Stress::delay ? FaultSort::hold_up
+                                                                     : FaultSort::server;
+}
+
+/// Whether two trials of real programs may have one symptom for different causes. Explaining both
+/// decides that, which is too slow for every kind of fault.
+bool may_differ(const Trial& earlier, const Trial& later) {
+  const auto is_plain = [](const Trial& trial) {
+    return !trial.saved && trial.conditions.front().id != FaultId::contention &&
+           trial.conditions.front().recipe == nullptr;
+  };
+  return is_plain(earlier) && is_plain(later) &&
+         sort_of(earlier.conditions.front()) != sort_of(later.conditions.front());
+}
+
 bool is_better_example(const Trial& trial, const Symptom& symptom, const FailedTrial& known) {
   // A storm takes long to shrink, and any other trial gives a simpler example.
   if (trial.is_storm() && symptom.kind == known.symptom.kind) return false;
@@ -199,6 +225,8 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   const bool has_tested_lease = type.is_program || outcome.record.grant_timeout == type.lease;
   if (has_tested_lease && trial.conditions.front().id == FaultId::client_crash)
     result.blocked = time_blocked_by_crash(outcome.record);
+  if (type.is_program && trial.conditions.front().id == FaultId::sigterm)
+    result.blocked_by_sigterm = time_blocked_by_crash(outcome.record);
   result.evidence = evidence_of(outcome.record);
   result.behavior = behavior_of(outcome);
   if (const Verdict* const overlap = violation_of(outcome, "belief-exclusion"))
@@ -253,6 +281,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   varied_runs.add(result.behavior, trial.is_storm());
   if (trial.is_silent) return;
   blocked = std::max(blocked, result.blocked);
+  blocked_by_sigterm = std::max(blocked_by_sigterm, result.blocked_by_sigterm);
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
   add_tested(trial, result);
@@ -297,7 +326,8 @@ void Findings::add_finding(const Trial& trial, const TrialResult& result) {
   auto known = std::ranges::find_if(list, [&](const FailedTrial& one) {
     const bool same_sort =
         (one.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
-    return same_sort && one.symptom.id == symptom.id;
+    return same_sort && one.symptom.id == symptom.id &&
+           !(result.run && symptom.kind == FindingKind::bug && may_differ(one.trial, trial));
   });
   const bool is_new = known == list.end();
   if (is_new) known = list.emplace(known);

@@ -45,6 +45,7 @@ struct TrialResult {
   bool has_timely_loss_notice = false;
   bool reached_limit = true;          // of holders
   std::optional<Duration> blocked{};  // after the crash of a holder
+  std::optional<Duration> blocked_by_sigterm{};
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
   std::string stall{};  // see harness/assess/status/stalls.hpp
@@ -66,7 +67,8 @@ struct FailedTrial {
 };
 
 struct Findings {
-  std::vector<FailedTrial> list;  // one for each identifier, in the order of discovery
+  std::vector<FailedTrial>
+      list;  // one for each identifier and sort of fault, in order of discovery
   std::uint64_t runs = 0;
   std::uint64_t unchecked_runs = 0;   // of `runs`
   std::uint64_t finished_trials = 0;  // of all shards, in the rounds that this one has finished
@@ -86,8 +88,9 @@ struct Findings {
   bool reached_limit = false;
   bool saw_timely_loss_notice = false;
   std::optional<Duration> blocked;  // the longest
-  bool was_stopped = false;         // the search ended before its work was done
-  bool has_all_rounds = false;      // that a pass needs
+  std::optional<Duration> blocked_by_sigterm;
+  bool was_stopped = false;     // the search ended before its work was done
+  bool has_all_rounds = false;  // that a pass needs
   /// Of real programs: trials without attempts that were not made, or had no result.
   std::uint64_t missing_runs = 0;
   std::uint64_t skipped_attempts = 0;  // by a limit, or because no rival could be arranged

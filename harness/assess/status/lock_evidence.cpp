@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t most_locks_without_job_names = 4;
 
 bool restarts_a_program(const FaultSpan& fault) {
-  return fault.kind == FaultKindId::crash || fault.kind == FaultKindId::sigterm;
+  return ends_process(fault.kind);
 }
 
 struct SeenHold {

@@ -11,6 +11,7 @@ RIGHT = "risk"
 FLAWS = {
     "dies-after-error": "connection-reset",  # The work goes on without renewals.
     "survives-release": "pause",  # The watchdog renews with SET, and overwrites later holders.
+    "restores": "timer-race",  # A renewal that the release overtakes sets the key again.
 }
 # A watchdog cannot outlive a process that exits after its release.
 LEFT_OUT = {"survives-release": ["once-waits", "once-gives-up", "once-tries"]}
@@ -18,6 +19,9 @@ LEFT_OUT = {"survives-release": ["once-waits", "once-gives-up", "once-tries"]}
 LEASE, RENEWAL, STEP, STEPS = 3, 0.75, 0.5, 10
 RENEW = """if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('pexpire', KEYS[1], ARGV[2])"""
+RESTORE = """local owner = redis.call('get', KEYS[1])
+if owner and owner ~= ARGV[1] then return 0 end
+return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2])"""
 OVERWRITE = "return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2])"
 
 
@@ -41,7 +45,7 @@ class Lock(RedisLock):
 
     async def watch(self, owner: str, deadline: float) -> None:
         redis, survives = Redis(timeout=0.5), self.flaw == "survives-release"
-        script = OVERWRITE if survives else RENEW
+        script = OVERWRITE if survives else RESTORE if self.flaw == "restores" else RENEW
         await runtime.sleep(RENEWAL)
         while self.held_as == owner or survives:
             start = time.monotonic()

@@ -1,0 +1,312 @@
+#include "checker/usage/left_locks.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checker/usage/tenures.hpp"
+#include "core/interruptions.hpp"
+#include "core/without_ids.hpp"
+
+namespace lockstep {
+namespace {
+
+/// A lock that is free again within this time has kept nobody out who would notice.
+constexpr Duration shortest_left_time = 1s;
+/// A client may have stopped waiting for a reply that took longer.
+constexpr Duration longest_prompt_reply = 50ms;
+
+/// A part of a tenure in which its client reported no hold.
+struct IdleTime {
+  const Belief* after = nullptr;  // null at the start of the tenure
+  WorldTime from{};
+  WorldTime to{};
+  bool ends_with_hold = false;
+};
+
+bool has_reported_holds(const Record& record) {
+  return record.events->grants_of_holds.empty() && !record.beliefs.empty();
+}
+
+/// The holds of each client, oldest first.
+using HoldsByClient = std::map<std::string, std::vector<const Belief*>>;
+
+HoldsByClient reported_holds_in(const Record& record) {
+  HoldsByClient holds;
+  if (!has_reported_holds(record)) return holds;
+  for (const Belief& hold : record.beliefs)
+    holds[record.processes.at(static_cast<std::size_t>(hold.process))].push_back(&hold);
+  return holds;
+}
+
+std::vector<IdleTime> idle_times_of(const Tenure& tenure, const HoldsByClient& holds) {
+  std::vector<IdleTime> times;
+  IdleTime next{.from = std::min(tenure.taken_by->answered, tenure.to)};
+  if (const auto own = holds.find(tenure.client()); own != holds.end()) {
+    for (const Belief* hold : own->second) {
+      if (hold->from >= tenure.to) break;
+      if (hold->to <= next.from) continue;
+      if (hold->from > next.from) times.push_back({next.after, next.from, hold->from, true});
+      next = {.after = hold, .from = hold->to};
+    }
+  }
+  if (next.from < tenure.to) times.push_back({next.after, next.from, tenure.to});
+  return times;
+}
+
+const LockOperation* operation_on(const std::string& lock, const Event& event) {
+  const auto found = std::ranges::find(event.locks, lock, &LockOperation::lock);
+  return found == event.locks.end() ? nullptr : &*found;
+}
+
+bool asks_for_release(const LockOperation* operation) {
+  return operation != nullptr && (operation->kind == LockOperation::Kind::release ||
+                                  operation->kind == LockOperation::Kind::remove);
+}
+
+/// These leave the client alive or let it clean up, and leave the store alone.
+bool spares_store(std::string_view kind) {
+  return interrupts_work(kind) || kind == FaultKindId::pause || kind == FaultKindId::sql_error ||
+         kind == FaultKindId::http_error || kind == FaultKindId::connection_reset;
+}
+
+/// Judges one idle time of one tenure.
+class IdleTimeCheck {
+ public:
+  IdleTimeCheck(const Record& record, const Tenure& tenure, IdleTime idle, Duration grace)
+      : record_(record),
+        log_(*record.events),
+        tenure_(tenure),
+        taken_by_(*tenure.taken_by),
+        idle_(idle),
+        grace_(grace) {}
+
+  std::optional<LeftLock> result() {
+    if (taken_by_.answered == never || idle_.to > record_.ended_at || !has_given_it_up())
+      return std::nullopt;
+    const WorldTime since = idle_.from;
+    for (const FaultSpan& fault : record_.faults) {
+      if (hits_client(fault) && fault.kind != FaultKindId::sigint &&
+          fault.from <= idle_.from + grace_)
+        idle_.from = std::max(idle_.from, std::min(fault.to, record_.ended_at));
+    }
+    if (idle_.to - idle_.from < grace_ || has_excuse_in_faults() || has_excuse_in_requests())
+      return std::nullopt;
+    const Event* const refusal = first_refusal();
+    // Without a lease in the requests, the lock may have ended in a way that they do not show.
+    if (refusal == nullptr && tenure_.expires == never && !is_used_again()) return std::nullopt;
+    return LeftLock{.lock = tenure_.lock(),
+                    .taken_by = &taken_by_,
+                    .hold = idle_.after,
+                    .release = release_,
+                    .refusal = refusal,
+                    .was_restored = idle_.after == nullptr && is_renewal(),
+                    .since = since,
+                    .until = idle_.to,
+                    .end = idle_.ends_with_hold ? LeftLock::End::next_hold : LeftLock::End::lease};
+  }
+
+ private:
+  bool hits_client(const FaultSpan& fault) const {
+    return std::ranges::count(fault.targets, tenure_.client()) > 0;
+  }
+
+  bool is_renewal() const { return tenure_.operation->kind == LockOperation::Kind::renew; }
+
+  bool has_given_it_up() {
+    if (!has_reported_holds(record_)) return has_ended_its_request();
+    if (idle_.after != nullptr) return idle_.after->end == BeliefEnd::released;
+    // A client cannot know whether an acquire that it has cancelled got a lease. But it can wait
+    // for its own thread, and close a session.
+    const bool can_know = taken_by_.protocol == Protocol::file || is_renewal() ||
+                          tenure_.operation->scope == LockOperation::Scope::session;
+    return can_know && !is_still_acquiring() &&
+           std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+             return fault.kind == FaultKindId::timer_race && hits_client(fault) &&
+                    fault.from <= taken_by_.answered &&
+                    taken_by_.sent - longest_prompt_reply <= fault.to;
+           });
+  }
+
+  /// An application reports no holds, but none outlasts the request that it belongs to.
+  bool has_ended_its_request() {
+    if (!taken_by_.unit || is_renewal() ||
+        taken_by_.answered - taken_by_.sent > longest_prompt_reply)
+      return false;
+    const Event& request = log_.events[*taken_by_.unit];
+    if (request.protocol != Protocol::http) return false;
+    WorldTime end = request.replied;
+    for (const FaultSpan& fault : record_.faults) {
+      if (!hits_client(fault) || fault.from > end || fault.to < taken_by_.sent) continue;
+      if (fault.kind == FaultKindId::sigint || fault.from < taken_by_.answered) return false;
+      if (fault.kind == FaultKindId::disconnect) end = fault.from;
+    }
+    idle_.from = std::max(idle_.from, end);
+    return end < idle_.to;
+  }
+
+  /// A client may keep one lock while it waits for another.
+  bool is_still_acquiring() const {
+    const WorldTime at = idle_.from + grace_;
+    bool is_open = false;
+    for (const Op& op : record_.history) {
+      if (op.time > at) break;
+      if (op.f == "acquire" && op.process >= 0 &&
+          record_.processes.at(static_cast<std::size_t>(op.process)) == tenure_.client())
+        is_open = op.type == OpType::invoke && op.time <= taken_by_.sent;
+    }
+    return is_open || std::ranges::any_of(log_.events, [&](const Event& event) {
+             return event.client == tenure_.client() && event.sent > taken_by_.sent &&
+                    event.sent < idle_.to && !event.locks.empty() &&
+                    operation_on(tenure_.lock(), event) == nullptr;
+           });
+  }
+
+  bool has_excuse_in_faults() const {
+    return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+      if (fault.from > idle_.from + grace_) return false;
+      // A signal after the `releases` line may interrupt the release itself.
+      if (fault.kind == FaultKindId::sigint && hits_client(fault) && fault.to >= taken_by_.sent)
+        return idle_.after == nullptr || fault.from + delay_of_sigint >= idle_.after->to;
+      // The fault of a server may have broken a connection that the client uses only much later.
+      const bool hits_server = std::ranges::any_of(fault.targets, [&](const std::string& node) {
+        return std::ranges::count(record_.processes, node) == 0;
+      });
+      return hits_server || (!spares_store(fault.kind) && fault.to >= taken_by_.sent);
+    });
+  }
+
+  bool was_made_to_fail(const Event& event) const {
+    return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+      return (fault.kind == FaultKindId::sql_error || fault.kind == FaultKindId::http_error) &&
+             hits_client(fault) && fault.from <= event.sent && event.sent <= fault.to;
+    });
+  }
+
+  /// Whether the store failed the client, or the client only took its time. Also sets `release_`.
+  bool has_excuse_in_requests() {
+    bool was_slow = false;
+    for (std::size_t i = taken_by_.index; i < log_.events.size(); ++i) {
+      const Event& event = log_.events[i];
+      if (event.client != tenure_.client() || store_of(event, log_) != tenure_.store) continue;
+      const LockOperation* const operation = operation_on(tenure_.lock(), event);
+      if (event.sent > idle_.from + grace_) {
+        if (operation != nullptr && operation->kind == LockOperation::Kind::acquire) break;
+        if (asks_for_release(operation) && release_ == nullptr && event.sent >= idle_.to &&
+            !idle_.ends_with_hold)
+          return true;
+        continue;
+      }
+      // A failed statement of the work leaves the database there for the release.
+      const bool is_work = is_sql(event.protocol) && operation == nullptr &&
+                           (idle_.after == nullptr || event.sent < idle_.after->to);
+      // A new attempt may wait for its reply for as long as the lock is taken.
+      const bool was_cut_off = event.answered == never && event.connection &&
+                               (event.replied != never ||
+                                log_.connections[*event.connection].closed_by_server < idle_.to);
+      if ((was_cut_off && i > taken_by_.index) || (!is_work && was_made_to_fail(event)))
+        return true;
+      if (asks_for_release(operation)) release_ = &event;
+      was_slow |= operation != nullptr && event.answered - event.sent > longest_prompt_reply;
+    }
+    // After a timeout, the client does not know whether it still has the lock.
+    return was_slow && release_ == nullptr && idle_.after != nullptr;
+  }
+
+  /// Whether the client's next hold relies on the lock, because it has not acquired it again.
+  bool is_used_again() const {
+    return idle_.ends_with_hold && std::ranges::none_of(log_.events, [&](const Event& event) {
+             const LockOperation* const operation = operation_on(tenure_.lock(), event);
+             return operation != nullptr && operation->succeeded && event.sent > idle_.from &&
+                    event.sent < idle_.to && operation->kind != LockOperation::Kind::check;
+           });
+  }
+
+  const Event* first_refusal() const {
+    const auto found = std::ranges::find_if(log_.events, [&](const Event& event) {
+      const LockOperation* const operation = operation_on(tenure_.lock(), event);
+      if (operation == nullptr || operation->kind != LockOperation::Kind::acquire ||
+          event.client == tenure_.client() || event.sent >= idle_.to ||
+          store_of(event, log_) != tenure_.store)
+        return false;
+      const bool was_refused = !operation->succeeded && event.answered != never;
+      return (was_refused && event.sent >= idle_.from + grace_) ||
+             (event.sent < idle_.from + grace_ && finished_at(event, log_) >= idle_.to);
+    });
+    return found == log_.events.end() ? nullptr : &*found;
+  }
+
+  const Record& record_;
+  const EventLog& log_;
+  const Tenure& tenure_;
+  const Event& taken_by_;
+  IdleTime idle_;
+  Duration grace_;
+  const Event* release_ = nullptr;
+};
+
+/// A lock on several independent stores, such as Redlock, is taken only if most of them keep it.
+bool is_on_most_stores(const LeftLock& left, const std::vector<Tenure>& all, Duration grace) {
+  std::set<std::string> stores;
+  std::set<std::string> keeping;
+  for (const Tenure& one : all) {
+    if (one.lock() != left.lock) continue;
+    stores.insert(one.store);
+    if (one.client() == left.taken_by->client && one.taken_by->sent <= left.since + grace &&
+        one.to >= left.since + grace)
+      keeping.insert(one.store);
+  }
+  return keeping.size() * 2 > stores.size();
+}
+
+}  // namespace
+
+void learn_releases(const Record& record, ProgramRun& programs) {
+  if (!record.events || record.beliefs.empty()) return;
+  const HoldsByClient holds = reported_holds_in(record);
+  const std::vector<Tenure> tenures = tenures_in(record);
+  std::map<std::string, Duration> longest;  // of the released tenures of each lock
+  Duration idle{};
+  for (const Tenure& tenure : tenures) {
+    if (tenure.end != Tenure::End::released) continue;
+    Duration& length = longest[without_ids(tenure.lock())];
+    length = std::max(length, tenure.to - tenure.taken_by->sent);
+    for (const IdleTime& time : idle_times_of(tenure, holds))
+      idle = std::max(idle, time.to - time.from);
+  }
+  for (const Tenure& tenure : tenures) {
+    const auto known = longest.find(without_ids(tenure.lock()));
+    if (known == longest.end() || tenure.end == Tenure::End::released) continue;
+    const bool may_be_in_use = tenure.end == Tenure::End::unseen &&
+                               record.ended_at - tenure.taken_by->sent <= 2 * known->second + 1s;
+    if (!may_be_in_use) longest.erase(known);
+  }
+  programs.released_locks.clear();
+  for (const auto& [lock, length] : longest) {
+    const bool is_printable =
+        std::ranges::all_of(lock, [](char c) { return c >= ' ' && c <= '~'; });
+    if (is_printable && std::ranges::count(programs.plain_keys, lock) == 0)
+      programs.released_locks.push_back(lock);
+  }
+  programs.release_time =
+      programs.released_locks.empty() ? 0s : std::chrono::ceil<std::chrono::milliseconds>(idle);
+}
+
+std::optional<LeftLock> find_left_lock(const Record& record, const ProgramRun& programs) {
+  if (record.faults.empty()) return std::nullopt;
+  const Duration grace = shortest_left_time + 2 * programs.release_time;
+  const HoldsByClient holds = reported_holds_in(record);
+  const std::vector<Tenure> tenures = tenures_in(record);
+  for (const Tenure& tenure : tenures) {
+    if (std::ranges::count(programs.released_locks, without_ids(tenure.lock())) == 0) continue;
+    for (const IdleTime& idle : idle_times_of(tenure, holds)) {
+      const bool is_late_release = tenure.end == Tenure::End::released && !idle.ends_with_hold;
+      if (is_late_release || idle.to - idle.from < grace) continue;
+      std::optional<LeftLock> left = IdleTimeCheck(record, tenure, idle, grace).result();
+      if (left && is_on_most_stores(*left, tenures, grace)) return left;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace lockstep
