@@ -4,7 +4,7 @@ find_package(Protobuf REQUIRED)
 
 set(generated ${PROJECT_BINARY_DIR}/generated)
 add_library(lockstep_proto STATIC)
-foreach(name etcd history)
+foreach(name etcd history kubernetes)
   set(proto ${PROJECT_SOURCE_DIR}/formats/proto/${name}.proto)
   set(code ${generated}/formats/proto/${name}.pb.cc ${generated}/formats/proto/${name}.pb.h)
   add_custom_command(

@@ -92,6 +92,11 @@ lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   time/month_names time/zone_names)
 lockstep_unity_group(formats protocols/coordination protocols/etcd protocols/etcd_keys
   protocols/grpc protocols/zookeeper protocols/zookeeper_calls)
+lockstep_unity_group(formats protocols/nats protocols/nats_jetstream)
+lockstep_unity_group(formats protocols/http2 protocols/http2_calls protocols/http_stores/consul
+  protocols/http_stores/dynamodb protocols/http_stores/dynamodb_expressions
+  protocols/http_stores/kubernetes protocols/http_stores/kubernetes_objects protocols/http_stores/s3
+  protocols/http_stores/store_call protocols/http_stores/stored_fields protocols/request_kind)
 lockstep_unity_group(formats protocols/bson_tree protocols/mongodb protocols/mongodb_accesses
   protocols/mongodb_commands protocols/postgres_dialect protocols/redis_key_specs)
 lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json

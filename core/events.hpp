@@ -27,15 +27,32 @@ enum class Protocol : std::uint8_t {
   output,
   zookeeper,
   etcd,
-  mongodb
+  mongodb,
+  nats,
+  dynamodb,
+  s3,
+  kubernetes,
+  consul
 };
 
 constexpr bool is_sql(Protocol protocol) {
   return protocol == Protocol::postgres || protocol == Protocol::mysql;
 }
 
+/// Stores whose API is HTTP. A condition that fails and a key that is missing are answers, and not
+/// errors: the result is `ok`, and the access has no effect.
+constexpr bool is_http_store(Protocol protocol) {
+  return protocol == Protocol::dynamodb || protocol == Protocol::s3 ||
+         protocol == Protocol::kubernetes || protocol == Protocol::consul;
+}
+
+constexpr bool is_over_http(Protocol protocol) {
+  return protocol == Protocol::http || is_http_store(protocol);
+}
+
 constexpr bool is_data_store(Protocol protocol) {
-  return protocol == Protocol::redis || protocol == Protocol::mongodb || is_sql(protocol);
+  return protocol == Protocol::redis || protocol == Protocol::mongodb ||
+         protocol == Protocol::nats || is_sql(protocol) || is_http_store(protocol);
 }
 
 /// These services have keys that end with a session or a lease, and not with a connection.
@@ -89,6 +106,8 @@ struct DataAccess {
   bool server_picks_rows = false;    // by a subquery or LIMIT, so `where` does not identify them
   /// etcd's range of keys begins with `object`, and ends before this one. A zero byte is no limit.
   std::string range_end{};
+  bool admits_absence = false;  // One alternative of its condition is that the object is missing.
+  std::size_t key_fields = 0;   // DynamoDB: so many fields at the front of `where` name the item
 
   bool writes() const { return kind != Kind::read; }
   bool covers(const std::string& key) const {

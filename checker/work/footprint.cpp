@@ -140,15 +140,15 @@ class FootprintReader {
     const std::string store = event.connection ? log_.connections[*event.connection].store : "";
     const auto service = units_.is_read.find(group_of_node(store));
     // The statements of another program belong to the unit. Other calls to a stub have no order.
-    if (event.protocol == Protocol::http && service == units_.is_read.end()) return {};
+    if (is_over_http(event.protocol) && service == units_.is_read.end()) return {};
     std::vector<DataUse> uses;
     if (event.protocol == Protocol::http && service->second) {
       if (replaces_resource(event.name)) uses.push_back({UseKind::write, store, event.statement});
       return uses;
     }
     const bool is_opaque = event.protocol == Protocol::unknown ||
-                           event.protocol == Protocol::http || !event.is_understood ||
-                           is_coordination(event.protocol) ||
+                           is_over_http(event.protocol) || !event.is_understood ||
+                           is_coordination(event.protocol) || event.protocol == Protocol::nats ||
                            (is_sql(event.protocol) && calls_routine(event, *units_.schema));
     if (is_opaque) uses = {{UseKind::read, store}, {UseKind::write, store}};
     const bool reads_any_key = event.name == "KEYS" || event.name == "SCAN" ||

@@ -23,6 +23,7 @@ bool may_meet(const Touch& one, const Touch& other) {
   const DataAccess& first = *one.access;
   const DataAccess& second = *other.access;
   if (has_rows(one.event->protocol)) return !excludes(first, second) && !excludes(second, first);
+  if (is_http_store(one.event->protocol)) return true;
   // The fields of a Redis hash.
   return first.where.empty() || second.where.empty() ||
          std::ranges::any_of(first.where, [&](const Field& field) {

@@ -18,7 +18,7 @@ Duration lease_of(const Outcome& outcome, const Belief& hold) {
     for (const DataAccess& access : event.accesses) {
       // A key has the name that the program gave to its lock, and a lease of etcd has none.
       const bool is_for_lock =
-          event.protocol == Protocol::http || access.object.find(hold.lock) != std::string::npos;
+          is_over_http(event.protocol) || access.object.find(hold.lock) != std::string::npos;
       if (is_for_lock && access.ttl > Duration::zero()) requested = access.ttl;
     }
   }

@@ -21,13 +21,14 @@ struct KnownProtocol {
 // first, because its first byte is part of a length, and can be any letter.
 constexpr KnownProtocol known_protocols[] = {
     {Protocol::mongodb, false, is_mongodb_request, make_mongodb_decoder},
-    {Protocol::etcd, false, is_http2_preface, make_etcd_decoder},
+    {Protocol::etcd, false, is_http2_preface, make_http2_decoder},
     {Protocol::http, false, is_http_request, make_http_decoder},
     {Protocol::redis, false, is_redis_request, make_redis_decoder},
     {Protocol::postgres, false, is_postgres_startup, make_postgres_decoder},
     {Protocol::mysql, true, is_mysql_greeting, make_mysql_decoder},
+    {Protocol::nats, true, is_nats_greeting, make_nats_decoder},
     {Protocol::zookeeper, false, is_zookeeper_connect, make_zookeeper_decoder},
-    {Protocol::etcd, true, is_http2_settings, make_etcd_decoder},
+    {Protocol::etcd, true, is_http2_settings, make_http2_decoder},
 };
 
 /// Keeps the words of the first bytes. Lengths, counters and tokens differ between equal requests.
@@ -56,6 +57,7 @@ void Conversation::read(std::string_view bytes, bool is_from_server) {
     std::string_view rest = buffer;
     is_readable_ = is_from_server ? decoder_->read_replies(rest) : decoder_->read_requests(rest);
     buffer.erase(0, buffer.size() - rest.size());
+    protocol_ = decoder_->store().value_or(protocol_);
   }
   is_readable_ = is_readable_ && buffer.size() <= largest_message;
   if (is_readable_) return;
@@ -82,7 +84,9 @@ void Conversation::recognize(bool is_from_server) {
 
 void Conversation::add_undecoded(std::string& buffer, Event::Action action) {
   if (buffer.empty()) return;
+  const bool is_handshake = buffer.starts_with("\x16\x03");  // RFC 8446, section 5.1
   Event& event = sink_.add({.action = action,
+                            .name = is_handshake ? "TLS" : "",
                             .shape = shape_of_bytes(buffer),
                             .text = cut(buffer, longest_text),
                             .result = {EventResult::Status::ok}});

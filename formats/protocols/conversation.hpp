@@ -24,6 +24,14 @@ class Conversation {
   /// The server will send no more.
   void end();
 
+  /// See Decoder.
+  bool fail_call(const Event& call) {
+    return decoder_ && decoder_->fail_call(call, replies_.size());
+  }
+  std::optional<std::string> take_altered_replies() {
+    return decoder_ ? decoder_->take_altered_replies() : std::nullopt;
+  }
+
   Protocol protocol() const { return protocol_; }
   bool is_readable() const { return is_readable_; }
 
@@ -43,6 +51,7 @@ class Conversation {
 /// A sink that only keeps the events.
 struct EventList : EventSink {
   WallTime clock() const override { return now; }
+  bool wants(Protocol protocol) const override { return has_store || !is_http_store(protocol); }
   Event& add(Event event) override {
     event.index = events.size();
     return events.emplace_back(std::move(event));
@@ -50,6 +59,7 @@ struct EventList : EventSink {
   void complete(Event&) override {}
 
   WallTime now{};
+  bool has_store = true;  // If not, every request over HTTP is a plain one.
   std::deque<Event> events;
 };
 

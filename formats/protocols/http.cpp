@@ -1,13 +1,17 @@
 // HTTP/1.0 and HTTP/1.1 (RFC 9112).
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/http/status.hpp>
 #include <deque>
 #include <limits>
+#include <utility>
 
 #include "core/cut.hpp"
 #include "core/without_ids.hpp"
+#include "formats/protocols/conversation.hpp"
 #include "formats/protocols/decoder.hpp"
 #include "formats/protocols/http_message.hpp"
+#include "formats/protocols/http_stores/store_call.hpp"
 #include "formats/protocols/values.hpp"
 
 namespace lockstep::protocols {
@@ -30,8 +34,8 @@ class HttpMessage final : public http::basic_parser<IsRequest> {
   }
 
   /// Returns false if the bytes are not HTTP.
-  bool read(std::string_view& buffer) {
-    while (!buffer.empty() && !this->is_done()) {
+  bool read(std::string_view& buffer, bool stops_after_head = false) {
+    while (!buffer.empty() && !(stops_after_head ? this->is_header_done() : this->is_done())) {
       BeastError error;
       buffer.remove_prefix(this->put(boost::asio::buffer(buffer.data(), buffer.size()), error));
       if (error) return error == http::error::need_more;
@@ -104,21 +108,27 @@ Event event_of_request(const HttpMessage<true>& request) {
                         .ttl = ttl_in_body(request.body)}}};
 }
 
+std::string closing_response(const WholeHttpMessage& response, bool has_body) {
+  const BeastText reason = http::obsolete_reason(static_cast<http::status>(response.status));
+  std::string bytes = "HTTP/1.1 " + std::to_string(response.status) + " " + std::string(reason);
+  for (const auto& [name, value] : response.headers) bytes += "\r\n" + name + ": " + value;
+  return bytes + "\r\nContent-Length: " + std::to_string(response.body.size()) +
+         "\r\nConnection: close\r\n\r\n" + (has_body ? response.body : "");
+}
+
 class HttpDecoder final : public Decoder {
  public:
   explicit HttpDecoder(EventSink& sink) : sink_(sink) {}
 
   bool read_requests(std::string_view& buffer) override {
     while (!buffer.empty()) {
-      if (!request_->read(buffer)) return false;
-      // A server may answer before it has the body, so the event begins with the head.
-      if (request_->is_header_done() && sending_ == nullptr) {
-        sending_ = &sink_.add(event_of_request(*request_));
-        unanswered_.push_back(sending_);
-      } else if (request_->is_done()) {
-        sending_->parameters = {string_value(request_->body)};
-        sending_->accesses.front().ttl = ttl_in_body(request_->body);
+      if (!sending_) {
+        if (!request_->read(buffer, true)) return false;
+        if (!request_->is_header_done()) break;
+        begin_exchange();
       }
+      if (!request_->read(buffer)) return false;
+      read_request_body();
       if (!request_->is_done()) break;
       request_ = std::make_unique<HttpMessage<true>>();
       sending_ = nullptr;
@@ -129,14 +139,19 @@ class HttpDecoder final : public Decoder {
   bool read_replies(std::string_view& buffer) override {
     while (!buffer.empty()) {
       if (unanswered_.empty()) return false;
-      if (!response_->got_some()) response_->skip(unanswered_.front()->name == "HEAD");
+      Exchange& exchange = *unanswered_.front();
+      if (!response_->got_some()) response_->skip(exchange.method == "HEAD");
+      if (exchange.call) response_->kept_body = largest_message;
+      const bool had_head = response_->is_header_done();
       if (!response_->read(buffer)) return false;
+      if (exchange.call && response_->is_header_done()) read_store_reply(*exchange.call, had_head);
       if (!response_->is_done()) break;
-      const bool switches = response_->status == 101 || unanswered_.front()->name == "CONNECT";
+      const bool switches = response_->status == 101 || exchange.method == "CONNECT";
       if (response_->status >= 200 || switches) {
         answer();
       } else {
         sink_.mention(status_line());
+        if (altered_ && response_->status == 100) *altered_ += "HTTP/1.1 100 Continue\r\n\r\n";
       }
       response_ = std::make_unique<HttpMessage<false>>();
       if (switches) return false;
@@ -150,14 +165,76 @@ class HttpDecoder final : public Decoder {
     unanswered_.clear();
   }
 
+  std::optional<Protocol> store() const override {
+    return api_ != nullptr ? std::optional(api_->protocol) : std::nullopt;
+  }
+
+  /// The error closes the connection, so nothing of the server follows it.
+  bool fail_call(const Event& event, std::size_t) override {
+    if (unanswered_.size() != 1 || altered_ || response_->got_some()) return false;
+    std::optional<StoreCall>& call = unanswered_.front()->call;
+    if (!call || call->event() != &event) return false;
+    call->fail();
+    altered_.emplace();
+    return true;
+  }
+
+  std::optional<std::string> take_altered_replies() override {
+    return altered_ ? std::exchange(altered_, "") : std::nullopt;
+  }
+
  private:
+  /// It has either a plain request's event or a store's call.
+  struct Exchange {
+    std::string method;
+    Event* event = nullptr;
+    std::optional<StoreCall> call{};
+  };
+
+  void begin_exchange() {
+    sending_ = unanswered_.emplace_back(std::make_shared<Exchange>(Exchange{request_->method}));
+    WholeHttpMessage head = request_->whole();
+    const StoreApi* const api = store_api_of(head, sink_, api_);
+    if (api == nullptr) return;
+    api_ = api;
+    sending_->call.emplace(sink_, *api, std::move(head));
+    request_->kept_body = largest_message;
+  }
+
+  void read_request_body() {
+    if (sending_->call) {
+      sending_->call->add_to_request(std::exchange(request_->body, {}), request_->is_done());
+    } else if (sending_->event == nullptr) {
+      // A server may answer before it has the body, so the event begins with the head.
+      sending_->event = &sink_.add(event_of_request(*request_));
+    } else if (request_->is_done()) {
+      sending_->event->parameters = {string_value(request_->body)};
+      sending_->event->accesses.front().ttl = ttl_in_body(request_->body);
+    }
+  }
+
+  void read_store_reply(StoreCall& call, bool had_head) {
+    if (response_->status < 200) return;
+    const std::string body = std::exchange(response_->body, {});
+    if (!had_head) call.begin_reply(response_->whole());
+    const bool was_answered = call.is_answered();
+    call.add_to_reply(body, response_->is_done());
+    if (altered_ && call.is_failed() && call.is_answered() && !was_answered)
+      *altered_ += closing_response(call.api().error(), call.method() != "HEAD");
+  }
+
   std::string status_line() const {
     return cut(std::to_string(response_->status) + " " + response_->reason, longest_text);
   }
 
   void answer() {
-    Event& event = *unanswered_.front();
+    const std::shared_ptr<Exchange> exchange = std::move(unanswered_.front());
     unanswered_.pop_front();
+    if (exchange->call) {
+      if (response_->need_eof()) exchange->call->add_to_reply({}, true);
+      return exchange->call->abort();
+    }
+    Event& event = *exchange->event;
     const bool is_ok = response_->status < 400;
     event.result = {.status = is_ok ? EventResult::Status::ok : EventResult::Status::error,
                     .code = std::to_string(response_->status),
@@ -172,8 +249,10 @@ class HttpDecoder final : public Decoder {
   EventSink& sink_;
   std::unique_ptr<HttpMessage<true>> request_ = std::make_unique<HttpMessage<true>>();
   std::unique_ptr<HttpMessage<false>> response_ = std::make_unique<HttpMessage<false>>();
-  Event* sending_ = nullptr;
-  std::deque<Event*> unanswered_;
+  std::shared_ptr<Exchange> sending_;
+  std::deque<std::shared_ptr<Exchange>> unanswered_;
+  const StoreApi* api_ = nullptr;  // of the last call to a store
+  std::optional<std::string> altered_;
 };
 
 }  // namespace

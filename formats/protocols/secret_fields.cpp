@@ -85,7 +85,8 @@ bool is_secret_field(std::string_view name, std::string_view value) {
 NamedValues secret_fields_of(const Event& event) {
   NamedValues found;
   add_assigned_values(event.statement, true, found);
-  if (event.protocol == Protocol::mongodb) add_assigned_values(event.text, false, found);
+  if (event.protocol == Protocol::mongodb || is_http_store(event.protocol))
+    add_assigned_values(event.text, false, found);
   for (const Datum& parameter : event.parameters) add_from_datum(parameter, found);
   for (const DataAccess& access : event.accesses) add_from_access(access, event.result, found);
   for (const std::vector<Datum>& row : event.result.rows) {

@@ -95,6 +95,8 @@ std::vector<LockOperation> operations_on_keys(const Event& event) {
 }  // namespace
 
 void LockReader::learn(const Event& event) {
+  if (event.protocol == Protocol::nats) return;
+  if (is_http_store(event.protocol)) return stored_locks_.learn(event);
   if (event.protocol != Protocol::redis) return lease_rows_.learn(event);
   if (event.script.empty()) return;
   for (const LockOperation& lock : operations_on_keys(event)) {
@@ -110,7 +112,9 @@ void LockReader::learn(const Event& event) {
 }
 
 void LockReader::add_locks(Event& event) const {
+  if (event.protocol == Protocol::nats) return;  // Its decoder has done that.
   if (!is_data_store(event.protocol)) return;
+  if (is_http_store(event.protocol)) return stored_locks_.add_locks(event);
   if (event.protocol != Protocol::redis) {
     std::erase_if(event.locks, [](const LockOperation& lock) {
       return lock.scope == LockOperation::Scope::row;

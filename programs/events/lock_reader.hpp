@@ -1,6 +1,7 @@
 #pragma once
-// Finds the lock operations in events that have no lock function: those on Redis keys, and those on
-// lease rows. A refused attempt changes nothing, so its purpose is learned from other events.
+// Finds the lock operations in events that have no lock function: those on Redis keys, on lease
+// rows and in stores whose API is HTTP. A refused attempt changes nothing, so its purpose is
+// learned from other events.
 
 #include <map>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "core/events.hpp"
 #include "programs/events/lease_rows.hpp"
+#include "programs/events/stored_locks.hpp"
 
 namespace lockstep::events {
 
@@ -27,6 +29,7 @@ class LockReader {
 
   std::map<std::string, Purpose> purposes_;  // by script
   LeaseRows lease_rows_;
+  StoredLocks stored_locks_;
 };
 
 }  // namespace lockstep::events

@@ -22,6 +22,8 @@ namespace {
 constexpr std::size_t longest_shape = 72;
 /// The shapes of an unknown protocol may contain random bytes, so further ones count as one.
 constexpr std::size_t most_undecoded_shapes = 12;
+/// The same for the keys of a store, whose random parts may lack a digit.
+constexpr std::size_t most_shapes_of_store = 32;
 /// A request is recorded within this number of events after its thread was allowed to send it.
 constexpr std::size_t most_events_between = 2000;
 
@@ -31,6 +33,11 @@ std::string kind_of_reply(const Event& event) {
   if (result.status == EventResult::Status::pending) return "no reply";
   if (event.protocol == Protocol::http) return result.code;
   if (!result.is_ok()) return result.code.empty() ? "an error" : result.code;
+  if (is_http_store(event.protocol)) {
+    const bool has_effect = event.accesses.empty() || event.accesses.front().has_effect;
+    if (event.action == Event::Action::read) return has_effect ? "a value" : "nothing";
+    return has_effect ? "success" : result.code;
+  }
   const bool is_one_value = result.rows.size() == 1 && result.rows.front().size() == 1;
   if (is_one_value)
     return protocols::is_truthy(result.rows.front().front()) ? "a value" : "nothing";
@@ -75,16 +82,19 @@ std::string PointWatch::short_shape(const Event& event) const {
   return fmt::format("{} #{:04x}", cut(text, longest_shape), digest.value() & 0xffff);
 }
 
-std::string PointWatch::after(const Event& previous) const {
-  return fmt::format("{}{} returned {}", before_history, short_shape(previous),
+std::string PointWatch::after(const Event& previous, const std::string& server) {
+  return fmt::format("{}{} returned {}", before_history, bounded_shape(server, previous),
                      kind_of_reply(previous));
 }
 
 /// It has a decoder of its own, because a request that a crash prevents must not become an event.
 class PointWatch::PointTap final : public programs::Tap {
  public:
-  PointTap(PointWatch& watch, Env& client, std::string server, std::unique_ptr<programs::Tap> tap)
-      : watch_(watch), client_(client), server_(std::move(server)), tap_(std::move(tap)) {}
+  PointTap(PointWatch& watch, Env& client, std::string server, std::unique_ptr<programs::Tap> tap,
+           bool is_service)
+      : watch_(watch), client_(client), server_(std::move(server)), tap_(std::move(tap)) {
+    decoded_.has_store = is_service;
+  }
 
   bool before_send(std::string_view bytes) override {
     if (server_.empty()) {
@@ -94,7 +104,8 @@ class PointWatch::PointTap final : public programs::Tap {
     const std::size_t known = decoded_.events.size();
     conversation_.from_client(bytes);
     const Event* next = nullptr;
-    const Event* const previous = previous_;
+    const bool is_first = previous_ == nullptr;
+    const Event* previous = previous_;
     for (std::size_t i = known; i < decoded_.events.size(); ++i) {
       const Event& event = decoded_.events[i];
       if (is_preamble(event) || event.action == Event::Action::received) continue;
@@ -102,11 +113,12 @@ class PointWatch::PointTap final : public programs::Tap {
       if (event.protocol != Protocol::unknown) previous_ = &event;
     }
     if (next == nullptr) return false;
-    std::string name = fmt::format("sends {} to {}{}", watch_.bounded_shape(server_, *next),
-                                   server_, previous == nullptr ? "" : watch_.after(*previous));
+    if (next->protocol == Protocol::kubernetes) previous = last_call_about(*next);
+    std::string name =
+        fmt::format("sends {} to {}{}", watch_.bounded_shape(server_, *next), server_,
+                    previous == nullptr ? "" : watch_.after(*previous, server_));
     if (!delays_bytes()) visit_ = watch_.visits_.size();
-    return watch_.visit(client_,
-                        {.point = std::move(name), .is_first_on_connection = previous == nullptr},
+    return watch_.visit(client_, {.point = std::move(name), .is_first_on_connection = is_first},
                         next->shape);
   }
 
@@ -131,6 +143,13 @@ class PointWatch::PointTap final : public programs::Tap {
   }
 
  private:
+  /// All parts of a controller share one connection, so only the calls about one object are a
+  /// sequence.
+  const Event* last_call_about(const Event& call) {
+    if (call.accesses.empty()) return nullptr;
+    return std::exchange(last_calls_[call.accesses.front().object], &call);
+  }
+
   PointWatch& watch_;
   Env& client_;
   std::string server_;  // empty if the client has accepted the connection
@@ -138,14 +157,16 @@ class PointWatch::PointTap final : public programs::Tap {
   protocols::EventList decoded_;
   protocols::Conversation conversation_{decoded_};
   const Event* previous_ = nullptr;
+  std::map<std::string, const Event*> last_calls_;  // by object
   std::optional<std::size_t> visit_;
   bool has_request_ = false;
   bool has_unread_bytes_ = false;
 };
 
 std::unique_ptr<programs::Tap> PointWatch::watch_requests(Env& client, std::string server,
-                                                          std::unique_ptr<programs::Tap> tap) {
-  return std::make_unique<PointTap>(*this, client, std::move(server), std::move(tap));
+                                                          std::unique_ptr<programs::Tap> tap,
+                                                          bool is_service) {
+  return std::make_unique<PointTap>(*this, client, std::move(server), std::move(tap), is_service);
 }
 
 std::unique_ptr<programs::Tap> PointWatch::watch_answers(Env& client,
@@ -223,8 +244,13 @@ void PointWatch::on_hold(Env& client) {
 }
 
 std::string PointWatch::bounded_shape(const std::string& server, const Event& event) {
-  if (event.protocol != Protocol::unknown) return short_shape(event);
-  std::set<std::string>& shapes = undecoded_[server];
+  if (event.protocol != Protocol::unknown && !is_http_store(event.protocol))
+    return short_shape(event);
+  std::set<std::string>& shapes = bounded_[server];
+  if (is_http_store(event.protocol)) {
+    if (shapes.size() < most_shapes_of_store) shapes.insert(event.shape);
+    return shapes.contains(event.shape) ? short_shape(event) : "another " + event.name;
+  }
   if (shapes.size() < most_undecoded_shapes) shapes.insert(event.shape);
   return shapes.contains(event.shape) ? short_shape(event) : "other bytes";
 }

@@ -31,9 +31,10 @@ class PointWatch {
   std::function<bool(const std::string& ending)> is_awaited;
 
   /// Watches the requests on a client's connection, and passes everything on to `tap`. `server` is
-  /// the peer's name in points.
+  /// the peer's name in points. Only a service can be a store whose API is HTTP.
   std::unique_ptr<programs::Tap> watch_requests(Env& client, std::string server,
-                                                std::unique_ptr<programs::Tap> tap);
+                                                std::unique_ptr<programs::Tap> tap,
+                                                bool is_service = false);
   /// The same for a connection on which the client answers.
   std::unique_ptr<programs::Tap> watch_answers(Env& client, std::unique_ptr<programs::Tap> tap);
 
@@ -63,15 +64,15 @@ class PointWatch {
   void on_request_read(const Env& client, const ThreadId& thread);
   bool visit(Env& client, PointVisit visit, const std::string& shape = {});
   std::string short_shape(const Event& event) const;
-  std::string after(const Event& previous) const;
+  std::string after(const Event& previous, const std::string& server = {});
   std::string bounded_shape(const std::string& server, const Event& event);
 
   Listener listener_;
   const EventLog& log_;
   std::vector<PointVisit> visits_;
-  std::vector<std::string> shapes_;                         // of each visit's event
-  std::map<NodeId, int> syncs_;                             // since the node last got a request
-  std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
+  std::vector<std::string> shapes_;                       // of each visit's event
+  std::map<NodeId, int> syncs_;                           // since the node last got a request
+  std::map<std::string, std::set<std::string>> bounded_;  // the shapes, by server
   /// With their results: without a random name, and with it.
   std::map<NodeId, std::pair<std::string, std::string>> last_file_calls_;
   std::map<std::pair<NodeId, ThreadId>, ThreadWork> work_;

@@ -61,6 +61,7 @@ class EventRecorder::Link final : public protocols::EventSink {
     requested_ += bytes.size();
     conversation_.from_client(bytes);
     if (newest_ != nullptr && newest_->replied == never) newest_->sent_fully = now();
+    deliver_replies();  // A message that expects no reply is complete at once.
     return describe(bytes);
   }
 
@@ -81,6 +82,13 @@ class EventRecorder::Link final : public protocols::EventSink {
     for (auto one = recorder_.failures_.begin(); one != recorder_.failures_.end(); ++one) {
       const auto [client, failure] = one->first;
       if (client != client_.id() || chosen == events.size()) continue;
+      if (failure == CallFailure::http_error && conversation_.fail_call(events[chosen]))
+        return recorder_.failures_.extract(one).mapped()();
+      if (failure == CallFailure::no_responders) {
+        if (events[chosen].protocol != Protocol::nats || !protocols::spoil_nats_request(bytes))
+          continue;
+        return recorder_.failures_.extract(one).mapped()();
+      }
       if (!can_fail(events[chosen], failure)) continue;
       if (failure != CallFailure::http_error &&
           !protocols::spoil_statement(observed_.protocol, chosen - first, bytes)) {
@@ -101,6 +109,18 @@ class EventRecorder::Link final : public protocols::EventSink {
     } else if (protocols::replace_sql_error(observed_.protocol, *failure_, bytes)) {
       failure_.reset();
     }
+  }
+
+  /// The decoder of a store changes a reply only after it has read it.
+  void alter_replies(std::string& bytes) {
+    std::optional<std::string> altered = conversation_.take_altered_replies();
+    if (!altered) return;
+    const std::uint64_t unaltered =
+        std::exchange(replied_, replied_ - bytes.size() + altered->size());
+    for (InFlight& reply : unanswered_) {
+      if (reply.bytes == unaltered) reply.bytes = replied_;
+    }
+    bytes = std::move(*altered);
   }
 
   void client_receives(std::string_view bytes) {
@@ -135,6 +155,12 @@ class EventRecorder::Link final : public protocols::EventSink {
 
   /// A server such as that of Kubernetes makes many calls to etcd, which no check reads.
   bool wants(Protocol protocol) const override {
+    if (protocol == Protocol::nats) return observed_.origin != Origin::server;  // between servers
+    // An application's own API may have the paths of a store.
+    if (is_http_store(protocol)) {
+      return observed_.origin == Origin::application &&
+             recorder_.role_of(server_.id()).origin == Origin::server;
+    }
     return !is_coordination(protocol) || observed_.origin != Origin::server;
   }
 
@@ -180,6 +206,8 @@ class EventRecorder::Link final : public protocols::EventSink {
   }
 
   protocols::Transactions& transactions() override { return recorder_.transactions_[client_.id()]; }
+
+  protocols::NatsBuckets& nats_buckets() override { return recorder_.buckets_[observed_.store]; }
 
   void mention(const std::string& text) override { mentioned_ = text; }
 
@@ -282,7 +310,9 @@ class EventRecorder::EndTap final : public programs::Tap {
     // The events show what the client sent and what it got.
     if (is_server_) {
       link_->spoil_reply(bytes);
-      return link_->server_sends(bytes, thread);
+      std::string text = link_->server_sends(bytes, thread);
+      link_->alter_replies(bytes);
+      return text;
     }
     const std::size_t first = recorder_.log_->events.size();
     std::string text = link_->client_sends(bytes, thread);

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <ranges>
 
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep::locks {
@@ -18,6 +19,12 @@ constexpr std::size_t most_open_grants = 256;
 
 bool ends_with_connection(LockScope scope) {
   return scope == LockScope::session || scope == LockScope::transaction;
+}
+
+/// Of an event that changes a lock in a store whose API is HTTP.
+const DataAccess& write_of(const Event& event) {
+  const auto write = std::ranges::find_if(event.accesses, &DataAccess::writes);
+  return write == event.accesses.end() ? event.accesses.at(0) : *write;
 }
 
 class GrantTracker {
@@ -84,7 +91,7 @@ class GrantTracker {
         event.protocol == Protocol::mysql && operation.scope == LockScope::session;
     const LockId id{operation.lock, is_global ? "" : event.database,
                     store_count(operation) > 1 ? "" : store_of(event)};
-    if (operation.kind == LockKind::acquire) {
+    if (operation.kind == LockKind::acquire || regains(id, event, operation)) {
       // A row belongs to nobody until its transaction commits.
       const bool counts = operation.scope != LockScope::row || event.committed_by;
       if (operation.succeeded && counts) acquire(locks_[id], event, operation);
@@ -102,6 +109,33 @@ class GrantTracker {
     if (operation.succeeded && !ends_with_connection(operation.scope)) {
       remove(lock->second, own, event);
     }
+  }
+
+  /// A client may learn only from a renewal that it has the lock: after a restart, after a lost
+  /// reply, or because the renewal has no condition and overwrites another holder.
+  bool regains(const LockId& id, const Event& event, const LockOperation& operation) {
+    if (operation.kind != LockKind::renew || !operation.succeeded) return false;
+    if (!is_http_store(event.protocol) || write_of(event).kind == DataAccess::Kind::expire)
+      return false;
+    const TrackedGrant* const own = own_grant(locks_[id], event, operation);
+    return own == nullptr || own != current_grant(locks_[id], event) || own->from == never;
+  }
+
+  /// The store keeps no lease, so a rival ends one by replacing or deleting what it has seen. That
+  /// is an expiry, unless the lease is known to have had time left.
+  void note_takeover(TrackedGrant* grant, const Event& event) const {
+    constexpr Duration whole_second = 1s;  // to which a program may round its times
+    if (grant == nullptr || grant->hold.loss != GrantLoss::none || event.replied == never) return;
+    if (grant->hold.release && log_.events[*grant->hold.release].sent <= event.replied) return;
+    const DataAccess& write = write_of(event);
+    const bool has_clock_fault = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+      return changes_clock(fault.kind) && fault.from <= event.replied;
+    });
+    const bool is_early = grant->expires != never &&
+                          event.replied + whole_second < grant->expires && !write.earlier_than &&
+                          !write.admits_absence && !has_clock_fault;
+    grant->note_loss(is_early ? GrantLoss::deleted : GrantLoss::expired, event.replied);
+    if (is_early) grant->hold.deleted_by = event.index;
   }
 
   /// How well the grant fits an operation of its client. Zero if it cannot be meant.
@@ -153,21 +187,25 @@ class GrantTracker {
 
   void acquire(Lock& lock, const Event& event, const LockOperation& operation) {
     TrackedGrant* grant = own_grant(lock, event, operation);
+    const bool replaces =
+        is_http_store(event.protocol) && write_of(event).kind != DataAccess::Kind::create;
     if (grant != nullptr && grant->stores.contains(store_of(event))) {
       if (ends_with_connection(operation.scope)) {
         ++grant->depth;
         return;
       }
       // One statement may both acquire and renew a row. A key is created only if it was gone.
-      const bool renews = operation.scope == LockScope::row && grant->expires > event.sent &&
-                          grant == current_grant(lock, event);
-      if (renews) {
+      const bool is_live = is_http_store(event.protocol)
+                               ? replaces && grant->from != never
+                               : operation.scope == LockScope::row && grant->expires > event.sent;
+      if (is_live && grant == current_grant(lock, event)) {
         grant->renewals.push_back(event.index);
         return extend(*grant, event, operation);
       }
       grant = nullptr;
     }
     if (grant == nullptr) {
+      if (replaces) note_takeover(current_grant(lock, event), event);
       std::vector<std::size_t>& unreleased = lock.unreleased[event.client];
       if (unreleased.size() == most_open_grants) unreleased.erase(unreleased.begin());
       unreleased.push_back(lock.grants.size());
@@ -185,7 +223,9 @@ class GrantTracker {
   }
 
   static void extend(TrackedGrant& grant, const Event& event, const LockOperation& operation) {
-    if (operation.lease == 0s || grant.expires < event.sent) return;
+    // In a store whose API is HTTP, a late renewal succeeds if no rival has taken over.
+    if (operation.lease == 0s || (grant.expires < event.sent && !is_http_store(event.protocol)))
+      return;
     grant.expires = event.sent + operation.lease;
     if (grant.hold.lease == 0s) grant.hold.lease = operation.lease;
   }
@@ -208,6 +248,8 @@ class GrantTracker {
     TrackedGrant* const current = current_grant(lock, event);
     if (current == nullptr || current == own || current->hold.release) return;
     if (current->hold.loss != GrantLoss::none) return;
+    if (own == nullptr && is_http_store(event.protocol) && write_of(event).is_conditional)
+      return note_takeover(current, event);
     current->note_loss(GrantLoss::deleted, std::max(event.sent, current->acquire->sent));
     current->hold.deleted_by = event.index;
   }

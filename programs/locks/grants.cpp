@@ -153,7 +153,8 @@ class HoldFinisher {
     servers.insert(acquire.server);
     if (grant.stores.size() > 1) servers.insert(grant.stores.begin(), grant.stores.end());
     for (const std::string& server : servers) {
-      if (grant.scope == GrantScope::row) break;  // A committed row survives a restart.
+      // A committed row survives a restart, as does what a store has confirmed over HTTP.
+      if (grant.scope == GrantScope::row || is_http_store(acquire.protocol)) break;
       grant.note_loss(GrantLoss::server_restarted, losing_restart(grant, server));
     }
     if (grant.scope == GrantScope::session || grant.scope == GrantScope::transaction) {

@@ -175,7 +175,8 @@ Task<void> Network::dial(Socket& socket, NodeId to) {
     co_return;
   }
   socket.connection = std::move(*made);
-  if (const auto& key_of = kernel_.shared_run().tls_key_of) {
+  // A server may call itself with another certificate, as that of Kubernetes does.
+  if (const auto& key_of = kernel_.shared_run().tls_key_of; key_of && to != kernel_.env().id()) {
     std::string key = key_of(to);
     if (!key.empty()) socket.tls = std::make_unique<TlsEnd>(std::move(key));
   }

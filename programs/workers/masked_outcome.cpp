@@ -13,7 +13,7 @@ namespace {
 WordSet names_in_events(const EventLog& log) {
   WordSet names;
   for (const Event& event : log.events) {
-    if (event.protocol == Protocol::http) continue;
+    if (is_over_http(event.protocol)) continue;
     add_words_of(is_sql(event.protocol) ? event.shape : event.name, names);
     for (const DataAccess& access : event.accesses)
       add_words_of(EnteredMask::kind_of_key(access.object), names);

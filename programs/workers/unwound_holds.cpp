@@ -10,7 +10,8 @@ constexpr Duration longest_exit = 500ms;
 /// Any request in a protocol without known lock operations may be the release.
 bool may_release(const Event& event) {
   using Kind = LockOperation::Kind;
-  if (is_coordination(event.protocol)) return event.action == Event::Action::write;
+  if (is_coordination(event.protocol) || is_http_store(event.protocol))
+    return event.action == Event::Action::write;
   if (!is_data_store(event.protocol)) {
     return event.action == Event::Action::sent || event.action == Event::Action::request;
   }

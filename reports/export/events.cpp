@@ -11,8 +11,9 @@ namespace lockstep::reports {
 namespace {
 
 // Each list is in the order of its enumeration.
-constexpr std::array protocol_names{"unknown", "redis",  "postgres",  "mysql", "http",
-                                    "file",    "output", "zookeeper", "etcd",  "mongodb"};
+constexpr std::array protocol_names{"unknown", "redis",    "postgres",  "mysql",      "http",
+                                    "file",    "output",   "zookeeper", "etcd",       "mongodb",
+                                    "nats",    "dynamodb", "s3",        "kubernetes", "consul"};
 constexpr std::array action_names{
     "other",     "setup",       "read", "write",   "lock", "begin",    "commit", "rollback",
     "subscribe", "unsubscribe", "open", "request", "sent", "received", "report", "print"};

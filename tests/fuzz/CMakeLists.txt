@@ -20,6 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   set(library formats)
   if(target STREQUAL "checker")
     set(library checker)
+  elseif(target STREQUAL "http_stores")
+    set(library events)
   elseif(target MATCHES "^(compose|har|stack_settings)$")
     set(library deployment)
   endif()

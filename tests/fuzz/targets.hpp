@@ -28,6 +28,8 @@
   X(hold_table)                  \
   X(mysql_log)                   \
   X(connection)                  \
+  X(http_stores)                 \
+  X(nats)                        \
   X(compose)                     \
   X(har)                         \
   X(stack_settings)              \

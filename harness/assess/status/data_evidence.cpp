@@ -7,11 +7,11 @@
 
 #include "checker/usage/unread_event.hpp"
 #include "core/datagram_log.hpp"
-#include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
+#include "harness/assess/status/indistinct_requests.hpp"
 #include "harness/assess/status/preconditions.hpp"
 
 namespace lockstep::assess {
@@ -34,7 +34,7 @@ bool changes_checked_data(const Event& event, const InvariantEvidence& checks) {
   const auto is_checked = [&](const std::string& object) {
     return checks.reads_other_data || checks.objects.contains(without_ids(object));
   };
-  if (event.protocol == Protocol::http) return is_checked(event.server);
+  if (is_over_http(event.protocol)) return is_checked(event.server);
   if (has_rows(event.protocol) && !event.committed_by) return false;
   return std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
     return access.writes() && access.has_effect && is_checked(access.object);
@@ -47,10 +47,6 @@ void note_unreadable(const Event& event, const Record& record, TestEvidence& evi
                                    ? "the data in SQLite, which only an invariant checks"
                                    : "failures of single SQLite statements");
   }
-  const std::string server = group_of_node(event.server);
-  if (event.protocol == Protocol::unknown && record.application.is_deployment &&
-      server != group_of_node(event.client) && record.cluster.group_of(event.server) == nullptr)
-    evidence.unreadable.insert("requests to " + server + " that Lockstep cannot read");
   const std::string unread = unread_part_of(event);
   // Of some commands, only the keys are known.
   const bool has_unknown_effect =
@@ -157,6 +153,7 @@ TestEvidence evidence_of(const Record& record) {
     if (log.invariants[i].has_passed)
       evidence.passed_invariants.insert(record.application.invariants.at(i).name);
   }
+  evidence.unreadable = indistinct_requests(record);
   // What a program writes while it starts is only the initial state.
   const std::vector<LoadRequest>& requests = record.application.requests;
   const WorldTime begin = requests.empty() ? WorldTime{} : requests.front().sent;
@@ -280,6 +277,8 @@ bool may_have_hidden_lease(const EventLog& log) {
       return access.ttl > 0s || access.earlier_than || access.has_other_condition ||
              std::ranges::any_of(access.values, is_time);
     };
+    // A rival may wait for a version to stay the same, which no request shows.
+    if (is_http_store(event.protocol)) return true;
     return !is_data_store(event.protocol) || event.takes_job || !event.script.empty() ||
            !event.is_understood || std::ranges::any_of(event.accesses, is_timed);
   });
