@@ -77,7 +77,7 @@ TEST_F(NamedServices, AFailedPreparationQuotesTheCauseAndSavesTheLogs) {
                "");
   EXPECT_THAT(said_by({"test", deployment, "--dry-run", "-o", path("out")}),
               HasSubstr("ERROR no file | FATAL stop"));
-  EXPECT_THAT(content(path("out/own-1.log")), HasSubstr("hi\n"));
+  EXPECT_THAT(content(path("out/node.own-1.log")), HasSubstr("hi\n"));
 }
 
 }  // namespace
