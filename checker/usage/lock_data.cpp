@@ -127,7 +127,9 @@ const ObservedGrant* grant_during(const Belief& hold, const Record& record) {
 }  // namespace
 
 bool is_change(const Event& request) {
-  if (request.result.is_error() || request.action == Event::Action::received) return false;
+  // A store's error over HTTP may hide a write that took effect.
+  const bool has_failed = request.result.is_error() && !is_http_store(request.protocol);
+  if (has_failed || request.action == Event::Action::received) return false;
   // The events count a listing as a write, so that it can be an attempt at a lock in that
   // directory.
   if (request.protocol == Protocol::file && request.name == "GETDENTS64") return false;

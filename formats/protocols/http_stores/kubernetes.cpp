@@ -94,6 +94,18 @@ DataAccess kubernetes_access(const std::string& verb, const ResourcePath& path,
   return access;
 }
 
+/// Each shape is a point. The names of most objects are generated, and a controller lists and
+/// watches dozens of built-in resources to fill its caches.
+std::string subject_of_shape(const std::string& verb, const ResourcePath& path) {
+  if (path.resource == "leases")
+    return path.resource + (path.name.empty() ? "" : "/" + without_ids(path.name));
+  const bool is_custom =
+      path.group.find('.') != std::string::npos && !path.group.ends_with(".k8s.io");
+  const bool fills_cache =
+      is_one_of(verb, {"list", "watch"}) && !is_custom && path.resource != "configmaps";
+  return fills_cache ? "a built-in resource" : path.resource;
+}
+
 void describe_kubernetes_request(const WholeHttpMessage& request, Event& event) {
   const RequestTarget target(request.target);
   ResourcePath path(target.path);
@@ -114,10 +126,8 @@ void describe_kubernetes_request(const WholeHttpMessage& request, Event& event) 
   event.name = ascii_upper(verb);
   event.text = verb + " " + dotted_bytes(access.object + part) +
                (shows_condition ? condition_text(access, false) : "") + values_text(access);
-  // The names of most objects are generated, and would each be a point of their own.
-  const bool shows_name = path.resource == "leases" && !path.name.empty();
-  event.shape = verb + " " + path.resource + (shows_name ? "/" + without_ids(path.name) : "") +
-                part + (shows_condition ? condition_text(access, true) : "");
+  event.shape = verb + " " + subject_of_shape(verb, path) + part +
+                (shows_condition ? condition_text(access, true) : "");
 }
 
 std::vector<Field> shown_fields(KubernetesBody body, const Event& event) {

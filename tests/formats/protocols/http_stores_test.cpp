@@ -155,6 +155,15 @@ TEST(HttpStores, ClientGoSendsProtobufOverHttp2) {
               HasSubstr("namespaces/shop"));
 }
 
+TEST(HttpStores, TheCachesOfAControllerShareTheirShapes) {
+  const RecordedStore store("kubernetes");
+  std::set<std::string> shapes;
+  for (const Event& event : store.real.events) {
+    if (event.name == "LIST" || event.name == "WATCH") shapes.insert(event.shape);
+  }
+  EXPECT_THAT(shapes, ElementsAre("list a built-in resource", "watch a built-in resource"));
+}
+
 TEST(HttpStores, APatchIsConditionalOnlyWithAVersionOrATest) {
   const auto patch = [](const std::string& body) {
     return decoded_request("PATCH /apis/coordination.k8s.io/v1/namespaces/a/leases/job HTTP/1.1",
