@@ -82,7 +82,7 @@ void write_workloads(JsonWriter& json) {
 void write_faults(JsonWriter& json) {
   json.key("faults").array();
   for (const FaultKind& kind : all_fault_kinds()) {
-    if (kind.name == "sql-error" || kind.name == "http-error")
+    if (kind.name == "sql-error" || kind.name == "http-error" || kind.name == "no-responders")
       continue;  // They need real programs.
     json.object().field("name", kind.name).field("summary", kind.summary);
     json.field("amount", kind.amount).end();

@@ -5,6 +5,8 @@
 # Claims:  lease
 import asyncio
 import os
+import threading
+from typing import Any
 
 import nats
 from nats.js.errors import KeyWrongLastSequenceError
@@ -12,27 +14,28 @@ from nats.js.errors import KeyWrongLastSequenceError
 from worker import change, repeat
 
 loop = asyncio.new_event_loop()
+threading.Thread(target=loop.run_forever, daemon=True).start()
+
+
+def call(coroutine: Any) -> Any:
+    return asyncio.run_coroutine_threadsafe(coroutine, loop).result()
+
+
 servers = [f"nats://{host}" for host in os.environ.get("LOCKSTEP_SERVERS", "nats").split(",")]
-client = loop.run_until_complete(nats.connect(servers))
-locks = loop.run_until_complete(
-    client.jetstream().create_key_value(bucket="locks", ttl=10, replicas=len(servers)))
+jetstream = call(nats.connect(servers)).jetstream()
+locks = call(jetstream.create_key_value(bucket="locks", ttl=10, replicas=len(servers)))
 
 
-async def once() -> None:
+def once() -> None:
     try:
-        revision = await locks.create("job", b"locked")
+        revision = call(locks.create("job", b"locked"))
     except KeyWrongLastSequenceError:
         print('{"failed": "job"}', flush=True)
         return
-
-    def is_held() -> object:
-        entry = asyncio.run_coroutine_threadsafe(locks.get("job"), loop).result()
-        return entry.revision == revision
-
     try:
-        await asyncio.to_thread(change, is_held, revision)
+        change(lambda: call(locks.get("job")).revision == revision, revision)
     finally:
-        await locks.delete("job", last=revision)
+        call(locks.delete("job", last=revision))
 
 
-repeat(lambda: loop.run_until_complete(once()))
+repeat(once)

@@ -64,9 +64,9 @@ void add_statements(const locks::InferredLocks& locks, EventLog& log, Applicatio
   std::set<std::string> keys;
   for (const locks::Grant& grant : locks.grants) keys.insert(grant.key);
   for (const Event& event : log.events) {
-    const bool is_call = is_coordination(event.protocol) && !is_preamble(event) &&
-                         event.action != Event::Action::received;
+    const bool is_call = is_coordination(event.protocol) && !is_preamble(event);
     if ((!is_data_store(event.protocol) && !is_call) || !log.is_from_application(event)) continue;
+    if (event.action == Event::Action::received) continue;
     log.statements.push_back(event.index);
     application.statements.push_back(statement_of(event, log, keys));
   }

@@ -70,6 +70,7 @@ class EventRecorder {
   std::map<LinkKey, std::shared_ptr<Link>> unaccepted_;
   std::map<std::string, std::unique_ptr<RedisCopy>> copies_;  // by store
   std::map<NodeId, protocols::Transactions> transactions_;    // by client
+  std::map<std::string, protocols::NatsBuckets> buckets_;     // by store
   std::set<Speaker> serving_;
   /// By node and protocol, the connections with which it forwards requests.
   std::map<std::pair<std::string, Protocol>, std::vector<std::size_t>> forwarding_;
