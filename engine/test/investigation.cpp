@@ -80,6 +80,9 @@ void Investigation::explain() {
                   .value_or(Diagnosis{.result = property + " was violated",
                                       .cause = "The failure did not recur with the same seed, "
                                                "so the target is not deterministic."});
+  // A bug happens within the lock's assumptions, so only a run can show that fencing helps.
+  if (type_.is_program && finding_.kind == FindingKind::bug && diagnosis.fix.is_fencing)
+    diagnosis.fix = {};
   if (const auto misconduct = misconduct_in(finding_.run))
     explain_misconduct(*misconduct, finding_.run, diagnosis);
   if (type_.is_program && finding_.run.trace.entries.empty() && diagnosis.fix.text.empty())

@@ -174,6 +174,13 @@ bool Blame::needs_no_fault() const {
          });
 }
 
+const Record* Blame::passing_record() const {
+  for (const Counterfactual& other : outcome_.counterfactuals) {
+    if (other.record && other.fix.empty() && prevents_failure(other)) return other.record.get();
+  }
+  return nullptr;
+}
+
 std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) const {
   const std::vector<FaultSpan>& all = outcome_.record.faults;
   const FaultSpan* main = decisive.of == Source::Of::fault ? &all[decisive.index] : nullptr;

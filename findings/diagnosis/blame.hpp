@@ -24,6 +24,8 @@ class Blame {
   /// The first fault that began in that time and is not cleared, or null. Without `kind`, any fits.
   const FaultSpan* suspect_between(WorldTime from, WorldTime to, std::string_view kind = {}) const;
   bool needs_no_fault() const;
+  /// Of a repeated run of programs that has fewer faults and lacks the failure; else null.
+  const Record* passing_record() const;
 
   /// The needed faults that matter most, in order of time. `decisive` has priority.
   std::vector<const FaultSpan*> faults_to_name(const Source& decisive) const;

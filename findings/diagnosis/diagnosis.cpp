@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <map>
 
+#include "checker/usage/turns.hpp"
 #include "checker/violation.hpp"
+#include "core/fault_kinds.hpp"
 #include "core/sorting.hpp"
 #include "findings/diagnosis/property_words.hpp"
 #include "findings/diagnosis/reason.hpp"
@@ -183,9 +185,9 @@ FixKind fix_kind_of(const Record& record, const Reason& reason) {
                                                       : fix_kind_for(*reason.assumption);
 }
 
-Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason& reason) {
-  if (std::optional<Fix> verified = verified_fix(outcome, failure)) return std::move(*verified);
-  if (!reason.fix.empty()) return {.text = reason.fix};
+Fix recommended_fix(const Outcome& outcome, const Reason& reason) {
+  if (!reason.fix.empty())
+    return {.text = reason.fix, .is_fencing = reason.fix_kind == FixKind::fencing};
   switch (fix_kind_of(outcome.record, reason)) {
     case FixKind::fencing: return missing_fencing(outcome);
     case FixKind::atomic_acquire:
@@ -197,6 +199,37 @@ Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason
     case FixKind::other: break;
   }
   return {.text = std::string(reason.assumption ? remedy_for(*reason.assumption) : "")};
+}
+
+/// A fix keeps the program from what went wrong, so some run, hold or transaction in which that did
+/// not happen must have been free of the failure. Fencing helps only if a fault took the lock away.
+bool is_supported(const Fix& fix, const Outcome& outcome, const Failure& failure) {
+  const Record& record = outcome.record;
+  const Blame blame(outcome, failure);
+  const bool has_control = outcome.experiment || blame.passing_record() != nullptr;
+  if (fix.is_fencing) {
+    const auto was_tried = [](const Counterfactual& other) { return !other.fix.empty(); };
+    const auto is_difference = [&](const FaultSpan& fault) {
+      return (fault.kind == FaultKindId::time_zone || fault.kind == FaultKindId::upgrade) &&
+             !blame.is_cleared(fault);
+    };
+    return has_control && std::ranges::none_of(outcome.counterfactuals, was_tried) &&
+           std::ranges::none_of(record.faults, is_difference);
+  }
+  const auto is_healthy = [&](const Belief& hold) { return is_healthy_hold(hold, record); };
+  const auto commits_earlier = [&](const Event& event) {
+    return event.action == Event::Action::commit && event.replied < failure.to;
+  };
+  return has_control || std::ranges::any_of(record.beliefs, is_healthy) ||
+         (failure.property == "no-database-deadlock" && record.events &&
+          std::ranges::any_of(record.events->events, commits_earlier));
+}
+
+Fix printed_fix(const Outcome& outcome, const Failure& failure, const Reason& reason) {
+  if (std::optional<Fix> verified = verified_fix(outcome, failure)) return std::move(*verified);
+  Fix fix = recommended_fix(outcome, reason);
+  if (uses_real_programs(outcome.scenario) && !is_supported(fix, outcome, failure)) fix.text = "";
+  return fix;
 }
 
 }  // namespace
@@ -230,7 +263,7 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
                       .title = title_of(reason, *failure),
                       .result = result_text(outcome, *failure),
                       .cause = blame.cause(reason),
-                      .fix = recommended_fix(outcome, *failure, reason),
+                      .fix = printed_fix(outcome, *failure, reason),
                       .property = failure->property,
                       .protection = story ? story->harm : "",
                       .needs_no_fault = blame.needs_no_fault(),

@@ -29,8 +29,6 @@ Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitL
     reason.fix =
         "Give each permit its own entry with an owner and an expiry. If it has a longer lease "
         "than this wait, declare that with --set lease=.";
-  } else if (blame.needs_no_fault()) {
-    reason.fix = "Check the declared number of permits, and release the permit on every path.";
   }
   return reason;
 }

@@ -161,6 +161,17 @@ bool misreads_takeover(const LockHistory& history, const Reason& reason) {
   return check == all.rend() || time_of(**check) > time_of(*own);
 }
 
+/// A grant may have ended before its client reported the hold, but the client did have it.
+bool misses_grant(const LockHistory& history, const Reason& reason) {
+  return reason.assumption == Assumption::granted_first &&
+         std::ranges::all_of(history.holds, [&](const Belief* hold) {
+           return std::ranges::any_of(history.data.lead_up_to(*hold), [](const Event* one) {
+             const LockOperation* const call = operation_of(*one, LockOperation::Kind::acquire);
+             return call != nullptr && call->succeeded;
+           });
+         });
+}
+
 /// Without a name, the cause states what the history shows, and has no fix.
 void state_observation(const LockHistory& history, const Record& record, Reason& reason) {
   const auto is_silent = [&](const Belief* hold) {
@@ -186,12 +197,13 @@ void state_observation(const LockHistory& history, const Record& record, Reason&
 
 Reason overlap_of_programs(const FailedRun& run, Reason reason) {
   const Record& record = run.record();
-  const LockHistory history = history_of_holds(run).value();
-  const Cause cause = cause_of_two_holders(run, history, reason);
+  LockHistory history = history_of_holds(run).value();
+  Cause cause = cause_of_two_holders(run, history, reason);
+  depart_in_overlap(run, reason, history, cause);
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
   } else if (misreads_release(run, history, reason) || misreads_takeover(history, reason) ||
-             confuses_tasks(history, record, reason)) {
+             confuses_tasks(history, record, reason) || misses_grant(history, reason)) {
     reason = {.clause = fmt::format("{} acquired the lock while {} still held it",
                                     lane_of_hold(history, *history.holds.back(), record),
                                     lane_of_hold(history, *history.holds.front(), record))};
@@ -199,6 +211,8 @@ Reason overlap_of_programs(const FailedRun& run, Reason reason) {
   } else if (reason.title.empty() && !reason.assumption) {
     state_observation(history, record, reason);
   }
+  if (cause.anomaly == Anomaly::unknown && !cause.departure.empty())
+    reason.clause += ". " + sentence_case(cause.departure);
   if (add_messages(run, reason)) return reason;
   // Nobody has asked anybody, which suggests that the lock is not meant to be exclusive.
   const bool may_be_undeclared = run.blame.needs_no_fault() && record.service.empty() &&
@@ -228,11 +242,15 @@ bool has_gone_silent(const FailedRun& run, const Event& last) {
          std::ranges::none_of(run.log().events, is_later);
 }
 
-void add_waiting_history(const FailedRun& run, const Event& last, const Cause& cause,
-                         Reason& reason) {
-  const LockHistory history = history_of_waiting(run, last);
-  if (reason.title == unknown_title && !history.observation.empty())
-    reason.clause += ". " + sentence_case(history.observation);
+void add_waiting_history(const FailedRun& run, const Event& last, Cause& cause, Reason& reason) {
+  LockHistory history = history_of_waiting(run, last);
+  depart_in_wait(run, last, history, cause);
+  const std::string& seen = cause.departure.empty() ? history.observation : cause.departure;
+  if (cause.anomaly != Anomaly::unknown) {
+    put_into_words(cause, reason);
+  } else if (reason.title == unknown_title && !seen.empty()) {
+    reason.clause += ". " + sentence_case(seen);
+  }
   add_history(run, history, cause, true, reason);
   const bool has_stopped = cause.mechanism == Mechanism::stopped_asking;
   // With another cause, a silent client rightly waits for a notification.

@@ -5,9 +5,11 @@
 #include <set>
 
 #include "checker/usage/peers.hpp"
+#include "core/fault_kinds.hpp"
 #include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/reason.hpp"
 #include "findings/diagnosis/reason_of_cluster.hpp"
+#include "findings/diagnosis/reason_of_left_lock.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "findings/diagnosis/timeline_lanes.hpp"
@@ -299,21 +301,36 @@ Reason recorded_reason(const Outcome& outcome, const Failure& failure) {
   return reason;
 }
 
+/// Every request looks as usual then, and only its timestamp is off, so any other mechanism that
+/// the requests suggest is wrong.
+void blame_local_time(const Outcome& outcome, const Failure& failure, Reason& reason) {
+  const Blame blame(outcome, failure);
+  if (std::ranges::none_of(outcome.record.faults, [&](const FaultSpan& fault) {
+        return fault.kind == FaultKindId::time_zone && blame.is_needed(fault);
+      }))
+    return;
+  std::erase_if(reason.steps,
+                [](const StoryStep& one) { return !one.mark.empty() && !one.detail.event; });
+  for (StoryStep& step : reason.steps) step.mark.clear();
+  reason = {.clause = "the same run does not fail in UTC, so the program depends on local time",
+            .title = "Replicas disagree about local time",
+            .fix = "Give all replicas the same time zone, or compute timestamps in UTC.",
+            .steps = std::move(reason.steps),
+            .anomaly = reason.anomaly,
+            .mechanism = "local-time",
+            .is_whole_story = reason.is_whole_story,
+            .has_lock_history = reason.has_lock_history};
+}
+
 }  // namespace
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
+  if (failure.property == "no-left-lock") return left_lock_reason(outcome, failure);
   Reason reason = recorded_reason(outcome, failure);
   const auto refine = uses_real_programs(outcome.scenario) ? program_reason : plugin_reason;
   reason = datagram_reason(outcome, failure, refine(outcome, failure, std::move(reason)));
-  // Whatever made a real cluster end a grant early, fencing protects the data from it.
-  const bool has_fix = !reason.fix.empty() || reason.assumption;
-  // Peers that grant the lock to each other would also issue the tokens, and with the same flaw.
-  const Record& record = outcome.record;
-  if (!has_fix && failure.incident && !record.cluster.groups.empty() &&
-      record.cluster.group_of(client_name(record, failure.incident->second->process)) == nullptr) {
-    reason.fix_kind = FixKind::fencing;
-  }
   quote_server_lines(outcome.record, failure, reason);
+  blame_local_time(outcome, failure, reason);
   return reason;
 }
 

@@ -227,6 +227,8 @@ std::optional<KnownFix> fencing_for(const Outcome& outcome, const Diagnosis& dia
       has_tokens ? std::optional(outcome.scenario) : with_token_lock(outcome.scenario);
   if (!sibling && !record.claims.guarded_store) return std::nullopt;
   KnownFix fix{sibling.value_or(outcome.scenario), diagnosis.fix.text, {}};
+  // Nothing may have supported fencing so far, but this run can.
+  if (fix.text.empty()) fix.text = "Make the resource reject old fencing tokens.";
   fix.scenario.resource = sibling ? ResourcePolicy::fence_all : ResourcePolicy::same_store;
   if (!sibling) {
     fix.text =
@@ -282,7 +284,12 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
   const std::optional<Failure> failure = failure_to_explain(outcome);
   const std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!failure || !diagnosis) return;
-  const bool needs_fencing = diagnosis->fix.is_fencing && diagnosis->severity == Severity::harm;
+  // If no fix is known for two real holders, a run can still show that fencing saves the data.
+  const bool lacks_fix = outcome.record.events && failure->incident &&
+                         diagnosis->fix.text.empty() &&
+                         outcome.scenario.resource == ResourcePolicy::none;
+  const bool needs_fencing =
+      (diagnosis->fix.is_fencing || lacks_fix) && diagnosis->severity == Severity::harm;
   std::optional<KnownFix> fix = known;
   if (!fix) fix = same_store_for(outcome, *diagnosis, again);
   const bool must_reject = !fix;
@@ -297,7 +304,7 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
   // A fix must remove the violation, and not only change how it happens.
   for (const std::string& property : result->violated) std::erase(result->prevented, property);
   const bool is_fencing = needs_fencing && fix->scenario.resource == ResourcePolicy::fence_all;
-  result->fix = is_fencing ? diagnosis->fix.text : fix->text;
+  result->fix = is_fencing && !diagnosis->fix.text.empty() ? diagnosis->fix.text : fix->text;
   result->change = fix->command;
   outcome.counterfactuals.push_back(std::move(*result));
 }

@@ -21,7 +21,6 @@ enum class Mechanism : std::uint8_t {
   no_lock,
   one_lock,
   refused,
-  no_grant,
   no_majority,
   statement_lock,
   shared_mode,
@@ -36,6 +35,7 @@ enum class Mechanism : std::uint8_t {
   write_failed,
   // A grant ended early.
   expired,
+  expired_before_work,
   taken_over,
   renewal_failed,
   renewal_stopped,
@@ -53,6 +53,7 @@ enum class Mechanism : std::uint8_t {
   // A client cannot get a lock.
   never_released,
   holder_died,
+  died_in_turn,
   unanswered_create,
   kept_renewing,
   release_failed,
@@ -94,6 +95,8 @@ struct Cause {
   std::vector<StoryStep> steps{};  // what no event shows, such as an expiry
   bool has_specific_fix = true;
   std::map<const Unit*, std::string> labels{};  // that replace those of label_of
+  std::string departure{};  // the clause for the first deviation, with which the cause starts
+  const Event* acquire = nullptr;  // that keeps a lock stuck
 };
 
 /// What the search for a cause looks at.
@@ -123,6 +126,8 @@ Cause cause_of(const Conflict& conflict);
 /// These two name what Outcome::experiment has established. Without a name, the units remain.
 Cause cause_of_race(const FailedRun& run);
 Cause cause_of_interruption(const FailedRun& run);
+/// Whether a cause may rest on the grants that Lockstep has inferred.
+bool are_grants_known(const FailedRun& run);
 /// Why two clients held a lock. `recorded` is what the simulated service's own record says.
 Cause cause_of_two_holders(const FailedRun& run, const LockHistory& history,
                            const Reason& recorded);

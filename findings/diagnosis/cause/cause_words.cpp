@@ -74,9 +74,6 @@ constexpr MechanismWords mechanism_words[] = {
      "Check the result of the acquire call. Do not enter the critical section if it failed or "
      "timed out.",
      Assumption::granted_first},
-    {Mechanism::no_grant, "no-grant",
-     "{holder} acted as the holder, although it had not acquired {lock}", "",
-     Assumption::granted_first},
     {Mechanism::no_majority, "no-majority",
      "{holder} acted as the holder with {votes} of {servers} servers, which is no majority",
      "Enter the critical section only if more than half of the servers have granted the lock.",
@@ -106,34 +103,33 @@ constexpr MechanismWords mechanism_words[] = {
      "Use one connection from the acquire call until the release, and let nothing else use it in "
      "that time.",
      Assumption::holders_told_apart},
-    {Mechanism::not_atomic, "not-atomic",
-     "{a} and {b} both read {object} before either wrote it, so both took the lock", "",
+    {Mechanism::not_atomic, "not-atomic", "both took the lock",
+     "Make the write conditional on what was read, or check and acquire in one atomic command.",
      Assumption::found_and_taken_at_once},
     {Mechanism::skipped_queue, "skipped-queue",
      "{holder} took the lock as soon as the entry before its own was gone, but {rival} was still "
      "ahead in the queue {lock}",
      "List the queue again after waking, and take the lock only if your entry is the first.",
      Assumption::granted_first},
-    {Mechanism::write_failed, "write-failed",
-     "{holder}'s write to {lock} failed with {error}, but it acted as the holder anyway",
+    {Mechanism::write_failed, "write-failed", "{holder} acted as the holder anyway",
      "Check the result of each call that creates or writes the lock file. If one fails, remove "
      "what was written, and stay out of the critical section.",
      Assumption::granted_first},
     {Mechanism::expired, "expired", "{holder}'s {lease} lease on {lock} expired during its work",
      "", Assumption::work_fits_the_lease},
+    {Mechanism::expired_before_work, "expired", "the lease expired before {holder} began its work",
+     "", Assumption::awake_holder},
     {Mechanism::taken_over, "taken-over",
      "{rival} took {lock} over while {holder} was still working", "", Assumption::lease_as_asked},
     {Mechanism::renewal_failed, "renewal-failed",
-     "{holder}'s renewal failed with {error}, but it continued to work",
+     "{holder} continued to work after its lease had expired",
      "Retry a failed renewal, and stop the work before the lease expires.",
      Assumption::holder_learns_in_time},
     {Mechanism::renewal_stopped, "renewal-stopped",
      "{holder} stopped renewing its lease while it continued to work",
      "Keep renewing the lease until the work has ended, also during shutdown and after errors.",
      Assumption::holder_learns_in_time},
-    {Mechanism::own_release, "own-release",
-     "{holder} itself released {lock} before the lease had ended, but it continued to act as the "
-     "holder",
+    {Mechanism::own_release, "own-release", "{holder} still acted as the holder",
      "Send no release while the lock is in use, or stop the work first.",
      Assumption::holder_learns_in_time},
     {Mechanism::foreign_release, "foreign-release",
@@ -161,33 +157,32 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::unrecorded, "unrecorded", "{a}'s {omitted} never took effect"},
     {Mechanism::failed_call, "failed-call",
      "{a} got no confirmation, although its call had arrived"},
-    {Mechanism::never_released, "never-released",
-     "{holder} acquired {lock} and never released it, so {a} could not get it",
-     "Release the lock on every path, also after an error, for example in a finally block.",
+    {Mechanism::never_released, "never-released", "{holder} acquired {lock} and never released it",
+     "Release the lock on every path, also after an error or a canceled acquire.",
      Assumption::left_behind_ends},
     {Mechanism::holder_died, "holder-died", "{holder} left {lock} behind without an expiry", "",
      Assumption::left_behind_ends},
+    {Mechanism::died_in_turn, "holder-died", "nothing removed what {holder} had left behind",
+     "Give the lock an expiry, in the same request that takes it.", Assumption::left_behind_ends},
     {Mechanism::unanswered_create, "unanswered-create",
-     "{holder} got no reply when it created its entry in {lock}, and never deleted that entry, so "
-     "it blocks the lock for as long as the session lasts",
-     "Put a unique ID into the entry's name. After a lost connection, look for that entry, and use "
-     "or delete it before you create another one.",
+     "{holder} never used or deleted what it had written, which blocks the lock",
+     "Choose a unique owner value before the request. After a lost reply, look for that value, and "
+     "use or delete your own lock or queue entry.",
      Assumption::left_behind_ends},
     {Mechanism::kept_renewing, "kept-renewing",
      "{holder} kept renewing {lock}, although it no longer used it",
      "Stop the renewal whenever the work ends, even if the release fails.",
      Assumption::left_behind_ends},
-    {Mechanism::release_failed, "release-failed",
-     "{holder}'s release of {lock} failed, and the lock has no expiry", "",
+    {Mechanism::release_failed, "release-failed", "the lock stayed taken", "",
      Assumption::left_behind_ends},
     {Mechanism::release_in_failed_transaction, "release-in-failed-transaction",
-     "{holder} tried to release {lock} in a transaction that had failed, so it kept the lock",
+     "its transaction had failed before, so {holder} kept the lock",
      "Roll the transaction back before the release, or use a lock that ends with the transaction.",
      Assumption::left_behind_ends},
     {Mechanism::release_on_other_connection, "release-on-other-connection",
-     "{holder} sent the release of {lock} on another connection than the one that holds it",
-     "Use one connection from the acquire call until the release, and let nothing else use it in "
-     "that time.",
+     "the first session kept the lock",
+     "Use one session from the acquire call until the release, without a pooler in transaction "
+     "mode. Or use a lock that ends with its transaction.",
      Assumption::left_behind_ends},
     {Mechanism::same_error, "same-error",
      "{server} answered every later {request} of {a} with \"{error}\"", "",
@@ -290,10 +285,6 @@ const std::vector<FixRow>& lock_fixes() {
        {Stores::sql_row},
        "Take the locks in the same order everywhere, for example sorted by key."},
       {{two_holders},
-       {Stores::redis},
-       "Check and acquire in one atomic command or script, such as SET key value NX PX ttl.",
-       Mechanism::not_atomic},
-      {{two_holders},
        {Stores::files},
        "Lock the file with flock, which ends with its holder, and never delete it. A file cannot "
        "be checked and deleted in one step.",
@@ -324,6 +315,7 @@ std::string filled(std::string_view text, const Cause& cause) {
   std::map<std::string, std::string> facts = cause.facts;
   facts.insert({{"a", label_of(cause, a)},
                 {"b", label_of(cause, b)},
+                {"lock", "the lock"},
                 {"holder", label_of(cause, cause.holder)},
                 {"rival", label_of(cause, cause.holder == a ? b : a)}});
   fmt::dynamic_format_arg_store<fmt::format_context> values;
@@ -359,16 +351,20 @@ void put_into_words(const Cause& cause, Reason& reason) {
     const std::string second = reason.clause.empty() ? "" : ". " + sentence_case(reason.clause);
     reason.clause = fmt::format("{}: {}{}", what.title, filled(what.sentence, cause), second);
   }
+  if (!cause.departure.empty())
+    reason.clause = cause.departure + ". " + sentence_case(reason.clause);
   const FixRow* const row = fix_row_for(cause);
-  constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::taken_over,
-                                       Mechanism::disconnected, Mechanism::forgotten};
+  constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::expired_before_work,
+                                       Mechanism::taken_over, Mechanism::disconnected,
+                                       Mechanism::forgotten};
   std::string_view fix = why.fix;
   if (row != nullptr &&
       (fix.empty() || row->only_for != Mechanism::none || cause.anomaly == Anomaly::starvation))
     fix = row->fix;
-  if (std::ranges::count(lost_grants, cause.mechanism) > 0) fix = stale_holder_fix;
+  const bool is_stale = std::ranges::count(lost_grants, cause.mechanism) > 0;
+  if (is_stale) fix = stale_holder_fix;
   if (cause.has_specific_fix) reason.fix = filled(fix, cause);
-  reason.fix_kind = FixKind::none;
+  reason.fix_kind = is_stale && cause.has_specific_fix ? FixKind::fencing : FixKind::none;
   reason.anomaly = what.id;
   reason.mechanism = why.id;
 }

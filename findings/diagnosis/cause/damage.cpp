@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include <ranges>
 #include "checker/work/dependencies.hpp"
 #include "core/row_stores.hpp"
 #include "core/scenario.hpp"
 #include "core/sqlite_event.hpp"
 #include "core/unit_log.hpp"
+#include "findings/diagnosis/cause/lock_history.hpp"
 #include "findings/diagnosis/cause/window.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/sentences.hpp"
@@ -203,21 +203,12 @@ Reason untested_reason(const FailedRun& run) {
       .fix_kind = FixKind::none};
   if (!run.record().faults.empty() && !run.blame.needs_no_fault())
     reason.clause += ". A fault may only have shifted the timing";
-  // The evidence claims nothing. It follows a missing item, or else shows the last changes.
-  Cause shown = trail_of_missing_item(run);
-  const bool has_trail = !shown.units.empty();
-  for (const Unit& unit : std::views::reverse(run.units)) {
-    const auto write =
-        std::ranges::find_if(unit.writes, [&](const Touch& one) { return run.is_checked(one); });
-    if (write != unit.writes.end() && shown.units.size() < 2 && !has_trail)
-      shown.units.push_back(&unit);
-  }
-  reason.steps = steps_of(shown, run.outcome);
-  reason.is_whole_story = !shown.units.empty();
-  if (reason.is_whole_story) {
-    reason.clause += has_trail ? ". The evidence follows the missing item " + shown.facts["item"]
-                               : ". The evidence shows only the last changes of the data";
-  }
+  // The evidence claims nothing. The end of a run says nothing about when its data was damaged.
+  Cause trail = trail_of_missing_item(run);
+  reason.steps = steps_of(trail, run.outcome);
+  reason.is_whole_story = !trail.units.empty();
+  if (reason.is_whole_story)
+    reason.clause += ". The evidence follows the missing item " + trail.facts["item"];
   const auto unreadable =
       std::ranges::find_if(run.log().connections, [](const ObservedConnection& one) {
         return !one.is_readable && one.origin == ObservedConnection::Origin::application;
@@ -230,6 +221,7 @@ Reason untested_reason(const FailedRun& run) {
 }  // namespace
 
 Reason damage_reason(const FailedRun& run) {
+  if (std::optional<Reason> early = early_release_reason(run)) return std::move(*early);
   if (!run.outcome.experiment) return untested_reason(run);
   const Experiment& experiment = *run.outcome.experiment;
   if (experiment.kind == ExperimentKind::serial) return serial_reason(run);

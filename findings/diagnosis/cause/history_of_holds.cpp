@@ -4,20 +4,14 @@
 
 #include <algorithm>
 #include <ranges>
-#include <set>
-#include <span>
 
 #include "checker/usage/holders.hpp"
-#include "checker/work/rows.hpp"
+#include "checker/usage/turns.hpp"
 #include "core/row_stores.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
 
 namespace lockstep {
 namespace {
-
-/// The request that follows a `releases` line this soon is the release.
-constexpr Duration time_for_release = 50ms;
-constexpr int most_earlier_holds = 20;
 
 /// The checker names the holds, or else they are those in force at the violation.
 std::vector<const Belief*> witnesses_of(const FailedRun& run) {
@@ -48,25 +42,6 @@ std::vector<const Belief*> witnesses_of(const FailedRun& run) {
   return holds;
 }
 
-/// Whether the access leaves nothing of the old value. A member of a set or a hash does not, and
-/// neither does a write to a file, which keeps its identity.
-bool wipes_out(const Event& request, const DataAccess& access) {
-  if (!access.has_effect || request.result.is_error()) return false;
-  if (access.kind != DataAccess::Kind::overwrite) return access.kind == DataAccess::Kind::remove;
-  if (request.protocol == Protocol::file) return request.accesses.size() > 1;  // a rename
-  return has_rows(request.protocol) || (access.where.empty() && access.values.size() < 2);
-}
-
-/// A lock on a file depends on the file that was opened or created, and not on later calls on it.
-bool establishes(const Event& request, const DataAccess& access) {
-  if (request.result.is_error()) return false;
-  if (request.action == Event::Action::open) return true;
-  const bool only_uses_file = request.protocol == Protocol::file && request.accesses.size() == 1 &&
-                              access.kind == DataAccess::Kind::overwrite;
-  return access.writes() && access.has_effect && access.kind != DataAccess::Kind::remove &&
-         !only_uses_file;
-}
-
 class HoldsHistory {
  public:
   HoldsHistory(const FailedRun& run, const std::vector<const Belief*>& holds)
@@ -80,16 +55,15 @@ class HoldsHistory {
             .until = std::max(last_.from, run.failure.incident ? WorldTime() : run.failure.to)} {}
 
   LockHistory build() && {
-    for (const Belief* hold : history_.holds) add_hold(*hold, false);
-    // An item from a list may be the lock itself, but it may also be a mere signal.
-    if (!history_.interference) {
-      for (const Belief* hold : history_.holds) add_hold(*hold, true);
+    for (const Belief* hold : history_.holds) {
+      for (const Event* request : turn_of(*hold, history_.data, record_).requests)
+        history_.from = std::min(history_.from, time_of(*request));
     }
-    // A count stays wrong after the holders that were there have left.
-    if (last_.permits > 1 && !history_.interference) look_before_holds();
+    history_.interference =
+        first_interference(history_.holds, history_.data, record_, history_.until);
     if (const std::optional<Interference>& found = history_.interference) {
       history_.marks[found->request] = "in use";
-      history_.from = std::min(history_.from, time_of(*found->request));
+      history_.from = std::min(history_.from, time_of(*found->own));
       add_with_its_check(found->request);
     }
     add_requests_of_witness();
@@ -120,63 +94,6 @@ class HoldsHistory {
     if (before != all.rend() && !is_change(**before) && !is_same_kind(**before, *request) &&
         std::ranges::count((*before)->accesses, DataAccess::Kind::expire, &DataAccess::kind) == 0)
       add_deciding(*before);
-  }
-
-  void add_hold(const Belief& hold, bool with_taken_items) {
-    Requests own = history_.data.lead_up_to(hold);
-    const Event* const admission = history_.data.admission_of(hold);
-    if (admission != nullptr && own.empty()) own = {admission};
-    // The hold relies only on what its client did last to each object.
-    std::set<std::string> objects;
-    for (const Event* request : std::views::reverse(own)) {
-      history_.from = std::min(history_.from, time_of(*request));
-      for (const DataAccess& access : request->accesses) {
-        if (access.kind == DataAccess::Kind::take && !with_taken_items) continue;
-        if (establishes(*request, access) && objects.insert(access.object).second)
-          find_interference(hold, *request, access);
-      }
-    }
-  }
-
-  /// A holder of one permit or a reader may return it while the others go on.
-  bool is_ordinary_release(const Event& request) const {
-    return std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
-      return allows_several_holders(hold) && hold.to != never && hold.to <= request.sent &&
-             request.sent < hold.to + time_for_release &&
-             client_name(record_, hold.process) == request.client;
-    });
-  }
-
-  /// Keeps the earliest one, because later ones meet data that is damaged already.
-  void find_interference(const Belief& hold, const Event& own, const DataAccess& mine) {
-    for (const Event* request : history_.data.requests()) {
-      const WorldTime at = time_of(*request);
-      if (at <= time_of(own) || at > history_.until || request->server != own.server) continue;
-      if (history_.interference && time_of(*history_.interference->request) <= at) return;
-      const bool is_own = request->client == own.client && request->sender == own.sender;
-      if ((is_own && request->sent <= hold.from) || is_ordinary_release(*request)) continue;
-      for (const DataAccess& access : request->accesses) {
-        const bool meets = may_meet({&own, &mine}, {request, &access}) ||
-                           (!access.range_end.empty() && access.covers(mine.object));
-        // A holder may overwrite its lock to renew it.
-        const bool may_be_renewal =
-            request->client == own.client && access.kind != DataAccess::Kind::remove;
-        if (meets && wipes_out(*request, access) && !may_be_renewal) {
-          history_.interference = {&hold, &own, request, &access};
-          return;
-        }
-      }
-    }
-  }
-
-  void look_before_holds() {
-    const WorldTime from = history_.from;
-    const std::span earlier(record_.beliefs.data(), history_.holds.front());
-    for (const Belief& hold :
-         earlier | std::views::reverse | std::views::take(most_earlier_holds)) {
-      if (hold.lock == last_.lock && !history_.interference) add_hold(hold, true);
-    }
-    if (!history_.interference) history_.from = from;
   }
 
   /// The checker may have quoted what a server did for a client, such as a foreign release.

@@ -1,4 +1,4 @@
-// Selects what keeps a lock stuck: the changes that nobody followed up, and what the waiter meets.
+// Selects what keeps a lock stuck: the last change of its data, and what the waiter meets.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -31,21 +31,6 @@ std::vector<const Belief*> last_hold_before(const Event& request, const Record& 
   return {};
 }
 
-/// The change with which the same process goes on after such a change; null if it never does.
-const Event* usual_sequel_in(const EventLog& log, const Event& change) {
-  const std::set<std::string> data = data_of(change);
-  std::map<std::pair<std::string_view, int>, bool> has_changed;  // by process
-  for (const Event& event : log.events) {
-    const std::set<std::string> own = data_of(event);
-    if (!is_change(event) || std::ranges::find_first_of(own, data) == own.end()) continue;
-    const bool is_same = is_same_kind(event, change);
-    if (std::exchange(has_changed[{event.client, event.sender.process}], is_same) && !is_same &&
-        !(event.client == change.client && event.sent > change.sent))
-      return &event;
-  }
-  return nullptr;
-}
-
 class WaitingHistory {
  public:
   WaitingHistory(const FailedRun& run, const Event& last, const std::vector<const Belief*>& holds)
@@ -59,15 +44,11 @@ class WaitingHistory {
       const Requests lead_up = history_.data.lead_up_to(*hold);
       history_.from = lead_up.empty() ? hold->from : time_of(*lead_up.front());
     }
-    for (const FaultSpan& fault : std::views::reverse(record_.faults)) {
-      if (!run_.blame.is_cleared(fault)) add_request_hit_by(fault);
-    }
     if (const Event* const change = last_such(is_change)) {
       add_deciding(change, "last change");
       history_.observation = fmt::format("the last change of the lock's data was {}'s {}",
                                          change->client, statement_name(*change, run_.log()));
     }
-    if (!history_.deciding.empty()) add_missing_sequel(*history_.deciding.front());
     add_deciding(&last_, last_.answered == never ? "no reply" : "last request");
     add_deciding(last_such([&](const Event& one) {
       return one.client == last_.client && one.sent >= history_.from && !is_same_kind(one, last_);
@@ -88,62 +69,6 @@ class WaitingHistory {
     if (request == nullptr || !history_.marks.try_emplace(request, mark).second) return;
     history_.deciding.push_back(request);
     history_.from = std::min(history_.from, time_of(*request));
-  }
-
-  /// What a client had changed last when it died, or a request that failed during the fault.
-  void add_request_hit_by(const FaultSpan& fault) {
-    const std::string& node = fault.targets.front();
-    const WorldTime death = death_between(record_, node, fault.from, fault.to);
-    if (death != never) {
-      add_deciding(last_such([&](const Event& one) {
-                     return one.client == node && one.sent <= death && is_change(one);
-                   }),
-                   "left behind");
-    }
-    for (const Event* request : history_.data.requests()) {
-      const bool was_open =
-          request->sent <= fault.to && finished_at(*request, run_.log()) >= fault.from;
-      const bool has_failed = request->answered == never ||
-                              (request->result.is_error() && request->protocol != Protocol::file);
-      if (was_open && has_failed && may_change(*request) &&
-          (request->client == node || request->server == node))
-        return add_deciding(request, request->answered == never ? "no reply" : "fails");
-    }
-  }
-
-  /// Other turns, also those of the runs without a fault, show what should have come next.
-  void add_missing_sequel(const Event& change) {
-    const WorldTime death = death_between(record_, change.client, change.sent);
-    const bool goes_on = last_such([&](const Event& one) {
-                           return one.client == change.client && one.index > change.index &&
-                                  one.sent <= death && is_change(one);
-                         }) != nullptr;
-    // After a complete turn, a client need not begin another.
-    const bool ends_turn = std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
-      return client_name(record_, hold.process) == change.client && hold.to != never &&
-             hold.to <= change.sent && change.sent - hold.to < 50ms &&
-             hold.end != BeliefEnd::crashed;
-    });
-    if (goes_on || !is_change(change) || (ends_turn && death == never)) return;
-    const Event* sequel = usual_sequel_in(run_.log(), change);
-    for (const Counterfactual& other : run_.outcome.counterfactuals) {
-      if (sequel == nullptr && other.record) sequel = usual_sequel_in(*other.record->events, change);
-    }
-    if (sequel == nullptr) return;
-    const bool has_sent_it = last_such([&](const Event& one) {
-                               return one.client == change.client && one.index > change.index &&
-                                      one.sent <= death && is_same_kind(one, *sequel);
-                             }) != nullptr;
-    if (has_sent_it) return;
-    const std::string request =
-        sequel->script.empty() ? sequel->shape : "the script that follows in other turns";
-    history_.steps.push_back({.at = (death == never ? time_of(change) : death) + 1ns,
-                              .kind = StepKind::witness,
-                              .who = change.client,
-                              .text = shortened(request, step_columns - 10),
-                              .mark = "never sent",
-                              .importance = Importance::important,
-                              .detail = {.lane = change.client, .request = request}});
   }
 
   const FailedRun& run_;

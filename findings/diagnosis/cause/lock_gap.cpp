@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checker/usage/turns.hpp"
 #include "formats/wording/sentences.hpp"
 
 namespace lockstep {
@@ -43,9 +44,8 @@ class GapFinder {
                    operation_of(*side->refusal, LockKind::acquire)->lock);
     }
     if (a.locks.empty() || b.locks.empty()) {
-      if (has_unreadable_events(a) || has_unreadable_events(b)) return;
+      if (first.first == nullptr || has_unreadable_events(a) || has_unreadable_events(b)) return;
       const Side& locked = a.locks.empty() ? b : a;
-      if (first.first == nullptr) return explain_missing_grant(a.locks.empty() ? a : b, locked);
       if (locked.locks.empty()) return found(Mechanism::no_lock, a, "");
       return found(Mechanism::one_lock, locked, locked.locks.front());
     }
@@ -159,28 +159,6 @@ class GapFinder {
     found(mechanism, side, lock.name);
   }
 
-  /// A client that changed nothing before its hold cannot have acquired a lock in another way.
-  void explain_missing_grant(const Side& side, const Side& locked) {
-    const Unit& unit = *side.span.unit;
-    const auto is_before = [&](const Touch& write) { return write.event->sent <= side.span.from; };
-    if (locked.locks.empty() || std::ranges::any_of(unit.writes, is_before)) return;
-    // The boundaries of a unit are inferred, so its acquire may have fallen into the one before.
-    const HeldLock& held = locked.locks.front();
-    const auto acquires_it = [&](const Event& event) {
-      const LockOperation* const acquire = operation_of(
-          event, LockKind::acquire, held.grant != nullptr ? held.grant->key : held.name);
-      return acquire != nullptr && acquire->succeeded && event.client == unit.node &&
-             event.sent > held.from && event.sent <= side.span.from;
-    };
-    if (std::ranges::any_of(log_.events, acquires_it)) return;
-    // Its last attempt says more than the clean-up after it.
-    const Event* const last = std::ranges::max(unit.events, {}, [&](const Event* event) {
-      return std::tuple(event->answered <= side.span.from,
-                        operation_of(*event, LockKind::acquire) != nullptr, event->index);
-    });
-    found(Mechanism::no_grant, side, held, last, "no grant");
-  }
-
   void explain_common_lock(const Side& a, const HeldLock& one, const Side& b,
                            const HeldLock& other) {
     if (explain_late_lock(a, one) || explain_late_lock(b, other)) return;
@@ -203,7 +181,8 @@ class GapFinder {
     if (one.operation->is_shared && other.operation->is_shared) {
       return found(Mechanism::shared_mode, a, one);
     }
-    if (one.acquire->connection && one.acquire->connection == other.acquire->connection &&
+    const std::optional<std::size_t> session = session_behind(*one.acquire, log_);
+    if (session && session == session_behind(*other.acquire, log_) &&
         one.operation->scope == LockOperation::Scope::session) {
       found(Mechanism::shared_grant, a, one, std::max(one.acquire, other.acquire, by_index),
             "reentered");

@@ -7,18 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "checker/usage/lock_data.hpp"
+#include "checker/usage/interference.hpp"
 #include "findings/diagnosis/cause/cause.hpp"
 
 namespace lockstep {
-
-/// A request that deleted or replaced something which a hold relied on.
-struct Interference {
-  const Belief* hold = nullptr;
-  const Event* own = nullptr;  // with which that hold had written or opened the object
-  const Event* request = nullptr;
-  const DataAccess* access = nullptr;
-};
 
 struct LockHistory {
   std::vector<const Belief*> holds;  // that the failure is about, the earliest first
@@ -38,6 +30,17 @@ struct LockHistory {
 std::optional<LockHistory> history_of_holds(const FailedRun& run);
 /// For a client that does not get the lock. `last` is its last request.
 LockHistory history_of_waiting(const FailedRun& run, const Event& last);
+
+// These two start the cause at the first deviation from healthy turns, and mark it in the history.
+// They replace the mechanism if the deviation settles the failure.
+void depart_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory& history,
+                       Cause& cause);
+void depart_in_wait(const FailedRun& run, const Event& last, LockHistory& history, Cause& cause);
+/// Puts the first deviation of the turn that sent `request` before the clause, and adds its fix.
+void add_first_deviation(const FailedRun& run, const Event& request, WorldTime until,
+                         Reason& reason);
+/// For damaged data: a hold ended before a write that it covers in the run without faults.
+std::optional<Reason> early_release_reason(const FailedRun& run);
 
 /// Whether other threads or tasks of the hold's node use the lock too.
 bool has_other_tasks(const Belief& hold, const Record& record);

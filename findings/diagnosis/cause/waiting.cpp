@@ -6,9 +6,7 @@
 
 #include "checker/usage/lock_data.hpp"
 #include "checker/usage/lock_use.hpp"
-#include "checker/usage/session_entries.hpp"
 #include "checker/work/rows.hpp"
-#include "core/session_keys.hpp"
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "formats/wording/plain.hpp"
 
@@ -220,6 +218,7 @@ class WaitSearch {
     if ((expires && (renewal == nullptr || has_died)) || (has_died && !is_key)) return false;
     cause_.marks[acquire] = "still held";
     cause_.holder = holder;
+    cause_.acquire = acquire;
     cause_.facts["lock"] = held.lock;
     const bool closes_cycle = std::ranges::count(cause_.units, holder) > 0;
     if (!closes_cycle) cause_.units.push_back(holder);
@@ -237,21 +236,13 @@ class WaitSearch {
       if (closes_cycle && cause_.units.size() > 1) cause_.stores = Stores::sql_row;
       return closes_cycle || explain_holder(next);
     }
-    if (release == nullptr) {
-      if (!has_died && is_about_stuck_lock() && acquire->sent > middle_of_final_phase())
-        return false;
-      cause_.mechanism = has_died ? Mechanism::holder_died : Mechanism::never_released;
-      if (is_key && acquire->protocol == Protocol::redis) cause_.stores = Stores::redis;
-      cause_.marks.try_emplace(&next);
-      return true;
-    }
-    const bool follows_error = std::ranges::any_of(holder->events, [&](const Event* one) {
-      return one != release && one->transaction == release->transaction && one->result.is_error();
-    });
-    cause_.mechanism = !is_key && release->connection != acquire->connection
-                           ? Mechanism::release_on_other_connection
-                       : follows_error ? Mechanism::release_in_failed_transaction
-                                       : Mechanism::release_failed;
+    // Why a release has failed is a deviation of that hold.
+    if (release != nullptr ||
+        (!has_died && is_about_stuck_lock() && acquire->sent > middle_of_final_phase()))
+      return false;
+    cause_.mechanism = has_died ? Mechanism::holder_died : Mechanism::never_released;
+    if (is_key && acquire->protocol == Protocol::redis) cause_.stores = Stores::redis;
+    cause_.marks.try_emplace(&next);
     return true;
   }
 
@@ -329,47 +320,6 @@ class WaitSearch {
   Cause cause_;
 };
 
-/// The last request that found the entry in its way; null if there is none.
-const Event* request_blocked_by(const SessionEntry& entry,
-                                const std::deque<SessionEntry>& entries) {
-  if (!entry.refusals.empty()) return entry.refusals.back();
-  for (const SessionEntry& other : entries | std::views::reverse) {
-    if (other.store == entry.store && other.predecessor == entry.key && other.turn == nullptr &&
-        !other.waits.empty())
-      return other.waits.back();
-  }
-  return nullptr;
-}
-
-/// ZooKeeper or etcd made an entry whose owner never learned of it, and it lasts until the end.
-Cause cause_of_unknown_entry(const FailedRun& run) {
-  const std::deque<SessionEntry> entries = session_entries(run.log());
-  for (const SessionEntry& entry : entries) {
-    const bool lasts = entry.release == nullptr && entry.deleted_by == nullptr &&
-                       entry.expires >= run.record().ended_at;
-    if (!lasts || entry.creation->answered != never) continue;
-    // An owner that has held a lock since then may have found its entry.
-    const auto is_later_hold = [&](const Belief& hold) {
-      return hold.from > entry.creation->sent &&
-             client_name(run.record(), hold.process) == entry.client();
-    };
-    if (std::ranges::any_of(run.record().beliefs, is_later_hold)) continue;
-    const Event* const blocked = request_blocked_by(entry, entries);
-    const Unit* const waiter = blocked == nullptr ? nullptr : unit_with(run.units, *blocked);
-    const Unit* const owner = unit_with(run.units, *entry.creation);
-    if (waiter == nullptr || owner == nullptr) continue;
-    Cause cause{.anomaly = Anomaly::starvation,
-                .mechanism = Mechanism::unanswered_create,
-                .units = {waiter},
-                .holder = owner,
-                .facts = {{"lock", entry.refusals.empty() ? parent_of_key(entry.key) : entry.key}},
-                .marks = {{entry.creation, "reply lost"}, {blocked, "waits"}}};
-    if (owner != waiter) cause.units.push_back(owner);
-    return cause;
-  }
-  return {};
-}
-
 /// Whether the two statements need a lock on the same row, or the same named lock.
 bool compete(const Event& one, const Event& other) {
   const auto locks_rows = [](const Event& event, const DataAccess& access) {
@@ -404,7 +354,6 @@ const Event* blocker_in(const Unit& unit, const Event& waiting, const Event& req
 }  // namespace
 
 Cause cause_of_waiting(const FailedRun& run) {
-  if (Cause cause = cause_of_unknown_entry(run); cause.anomaly != Anomaly::unknown) return cause;
   return WaitSearch(run).find();
 }
 

@@ -114,6 +114,8 @@ Finding finding_of(const Outcome& outcome, const Symptom& symptom) {
                          .cause = outcome.failure,
                          .property = symptom.property};
   }
+  if (symptom.kind == FindingKind::bug && outcome.record.events && finding.diagnosis.fix.is_fencing)
+    finding.diagnosis.fix = {};
   // The usual advice for such a risk is --accept, which only a test has.
   if (symptom.kind == FindingKind::risk && finding.diagnosis.fix.text.empty())
     finding.diagnosis.fix.text = "Lockstep knows no further fix.";
