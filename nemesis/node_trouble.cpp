@@ -23,7 +23,13 @@ std::string call_of(const Fault& fault, const std::vector<sim::Node*>& targets) 
   const std::string& step = fault.when.step;
   const PointParts point =
       is_point(step) ? parts_of_point(step.substr(point_prefix.size())) : PointParts();
-  const std::string call = point.sends + point.calls;
+  std::string call = point.sends + point.calls;
+  // The hash of a script tells a reader nothing.
+  constexpr std::size_t digits_of_sha1 = 40;
+  const std::size_t word = call.find(' ');
+  if (word != std::string::npos &&
+      call.find_first_not_of("0123456789abcdef", word + 1) == word + 1 + digits_of_sha1)
+    call.replace(word + 1, digits_of_sha1, "on");
   return names_of(targets) + "'s " + (call.empty() ? "next call" : call);
 }
 

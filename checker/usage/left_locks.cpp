@@ -41,7 +41,7 @@ HoldsByClient reported_holds_in(const Record& record) {
 
 std::vector<IdleTime> idle_times_of(const Tenure& tenure, const HoldsByClient& holds) {
   std::vector<IdleTime> times;
-  IdleTime next{.from = std::min(tenure.taken_by->answered, tenure.to)};
+  IdleTime next{.from = tenure.from};
   if (const auto own = holds.find(tenure.client()); own != holds.end()) {
     for (const Belief* hold : own->second) {
       if (hold->from >= tenure.to) break;
@@ -82,7 +82,8 @@ class IdleTimeCheck {
         grace_(grace) {}
 
   std::optional<LeftLock> result() {
-    if (taken_by_.answered == never || idle_.to > record_.ended_at || !has_given_it_up())
+    if ((taken_by_.answered == never && !is_renewal()) || idle_.to > record_.ended_at ||
+        !has_given_it_up())
       return std::nullopt;
     const WorldTime since = idle_.from;
     for (const FaultSpan& fault : record_.faults) {
@@ -111,7 +112,17 @@ class IdleTimeCheck {
     return std::ranges::count(fault.targets, tenure_.client()) > 0;
   }
 
-  bool is_renewal() const { return tenure_.operation->kind == LockOperation::Kind::renew; }
+  /// A renewal that finds no lock may look like an acquire, but its client sent it as the holder.
+  bool is_renewal() const {
+    return tenure_.operation->kind == LockOperation::Kind::renew ||
+           (has_reported_holds(record_) &&
+            std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
+              return hold.from <= taken_by_.sent && taken_by_.sent < hold.to &&
+                     hold.to <= tenure_.from &&
+                     record_.processes.at(static_cast<std::size_t>(hold.process)) ==
+                         tenure_.client();
+            }));
+  }
 
   bool has_given_it_up() {
     if (!has_reported_holds(record_)) return has_ended_its_request();
@@ -123,8 +134,7 @@ class IdleTimeCheck {
     return can_know && !is_still_acquiring() &&
            std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
              return fault.kind == FaultKindId::timer_race && hits_client(fault) &&
-                    fault.from <= taken_by_.answered &&
-                    taken_by_.sent - longest_prompt_reply <= fault.to;
+                    fault.from <= tenure_.from && taken_by_.sent - longest_prompt_reply <= fault.to;
            });
   }
 
@@ -176,10 +186,13 @@ class IdleTimeCheck {
     });
   }
 
-  bool was_made_to_fail(const Event& event) const {
+  /// A failed statement of the work leaves the database there for the release.
+  bool has_failed_client(const Event& event, bool is_work) const {
     return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
-      return (fault.kind == FaultKindId::sql_error || fault.kind == FaultKindId::http_error) &&
-             hits_client(fault) && fault.from <= event.sent && event.sent <= fault.to;
+      const bool counts = fault.kind == FaultKindId::sql_error
+                              ? !is_work
+                              : fails_a_call(fault.kind) && fault.kind != FaultKindId::timer_race;
+      return counts && hits_client(fault) && fault.from <= event.sent && event.sent <= fault.to;
     });
   }
 
@@ -197,16 +210,12 @@ class IdleTimeCheck {
           return true;
         continue;
       }
-      // A failed statement of the work leaves the database there for the release.
-      const bool is_work = is_sql(event.protocol) && operation == nullptr &&
-                           (idle_.after == nullptr || event.sent < idle_.after->to);
-      // A new attempt may wait for its reply for as long as the lock is taken.
-      const bool was_cut_off = event.answered == never && event.connection &&
-                               (event.replied != never ||
-                                log_.connections[*event.connection].closed_by_server < idle_.to);
-      if ((was_cut_off && i > taken_by_.index) || (!is_work && was_made_to_fail(event)))
+      const bool is_work =
+          operation == nullptr && (idle_.after == nullptr || event.sent < idle_.after->to);
+      if (has_failed_client(event, is_work) ||
+          (asks_for_release(operation) && event.answered == never))
         return true;
-      if (asks_for_release(operation)) release_ = &event;
+      if (asks_for_release(operation) && event.sent >= tenure_.from) release_ = &event;
       was_slow |= operation != nullptr && event.answered - event.sent > longest_prompt_reply;
     }
     // After a timeout, the client does not know whether it still has the lock.

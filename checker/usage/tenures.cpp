@@ -92,7 +92,7 @@ class TenureReader {
     if (current == nullptr || (!is_own && operation.kind == Kind::acquire)) {
       if (current != nullptr) finish(*current, Tenure::End::taken_over, now);
       open_[place] = tenures_.size();
-      current = &tenures_.emplace_back(Tenure{&event, &operation, std::get<0>(place)});
+      current = &tenures_.emplace_back(Tenure{&event, &operation, std::get<0>(place), now});
     }
     if (operation.lease > 0s) current->expires = now + operation.lease;
   }

@@ -20,7 +20,8 @@ struct Tenure {
   const Event* taken_by;
   const LockOperation* operation;  // of that event
   std::string store;               // empty for a file
-  WorldTime expires = never;       // never if no request shows its lease
+  WorldTime from{};
+  WorldTime expires = never;  // never if no request shows its lease
   WorldTime to = never;
   End end = End::unseen;
 

@@ -31,7 +31,7 @@ Trial rolling_upgrade(const Outcome& observed, const Profile& profile,
       lease + 4 * (std::min(profile.work, lease) + profile.retry_interval) +
       observed.scenario.programs.period + 2s);
   Trial trial{.scenario = observed.scenario,
-              .conditions = {conditions::upgrade, conditions::sigterm},
+              .conditions = {conditions::upgrade},
               .reports_risks = false};
   const auto restart = [&](const std::string& replica, WorldTime at) {
     trial.scenario.faults.push_back({"sigterm", {replica}, {.at = at}, time_of_restart});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/fault_kinds.hpp"
 #include "core/scenario.hpp"
 #include "formats/protocols/redis_key_specs.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -25,6 +26,10 @@ Result<std::string> empty_data_directory() {
   Result<std::string> data = prepared_data(nothing, 0s);
   if (!data) return data;
   return *data + "/" + nothing.services.front().node_name(1);
+}
+
+bool varies_replica(const Fault& fault) {
+  return fault.kind == FaultKindId::time_zone || fault.kind == FaultKindId::upgrade;
 }
 
 /// The group as a fault has changed it for one replica. A zone that the user has set is the same
@@ -157,6 +162,9 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
     world().stop();
     co_return false;
   }
+  // Nodes start before the faults of time zero are injected.
+  const bool may_differ = std::ranges::any_of(host().scenario.faults, varies_replica);
+  if (may_differ) co_await client.sleep_for(1ns);
   co_await wait_for_turn(client);
   const bool restarts = co_await WorkerCluster::play(client, process);
   co_return restarts;

@@ -44,7 +44,8 @@ class Lock(RedisLock):
         return True
 
     async def watch(self, owner: str, deadline: float) -> None:
-        redis, survives = Redis(timeout=0.5), self.flaw == "survives-release"
+        survives = self.flaw == "survives-release"
+        redis = Redis(timeout=1 if self.flaw == "restores" else 0.5)
         script = OVERWRITE if survives else RESTORE if self.flaw == "restores" else RENEW
         await runtime.sleep(RENEWAL)
         while self.held_as == owner or survives:
