@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "checker/usage/lock_use.hpp"
 #include "checker/work/rows.hpp"
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
@@ -52,15 +53,19 @@ bool is_effective_write(const DataAccess& access) {
   return access.writes() && access.has_effect;
 }
 
-bool have_same_subject(const Event& one, const Event& other) {
-  return std::ranges::any_of(one.locks,
-                             [&](const LockOperation& lock) {
-                               return std::ranges::count(other.locks, lock.lock,
-                                                         &LockOperation::lock) > 0;
-                             }) ||
-         std::ranges::any_of(one.accesses, [&](const DataAccess& access) {
-           return access.writes() && meets(one, access, other, is_effective_write);
-         });
+/// A rename may remove one name, and renew the lock under the other.
+bool undoes(const Event& release, const Event& acquire) {
+  const auto is_released = [&](const LockOperation& lock) {
+    return std::ranges::count(release.locks, lock.lock, &LockOperation::lock) > 0;
+  };
+  const auto is_removed = [&](const DataAccess& access) {
+    return access.writes() && meets(acquire, access, release, [](const DataAccess& one) {
+             return one.kind == DataAccess::Kind::remove;
+           });
+  };
+  const bool renames = release.protocol == Protocol::file && release.accesses.size() > 1;
+  return std::ranges::any_of(acquire.accesses, is_removed) ||
+         (!renames && std::ranges::any_of(acquire.locks, is_released));
 }
 
 /// One equality selects the row, and a second one is a condition on it.
@@ -244,10 +249,15 @@ class TurnComparison {
       const auto is_it = [&](const Event& one) { return is_alike(one, *usual); };
       const auto count = std::ranges::count_if(
           sequels, [&](const Requests& one) { return last_of(one, is_it) != nullptr; });
-      const Event* const sent = last_of(own_, is_it);
       const bool only_renews = role_of(*usual) == RequestRole::renew && sets_lease(*last);
-      if (2 * count <= std::ssize(sequels) || only_renews) continue;
-      if (sent != nullptr && sent->index >= last->index) continue;
+      const bool is_work =
+          role_of(*usual) == RequestRole::other && data_of(*usual) != data_of(*last);
+      if (2 * count <= std::ssize(sequels) || only_renews || is_work) continue;
+      // If it was sent and has failed, that is the deviation.
+      if (const Event* const sent = last_of(own_, is_it); sent && sent->index >= last->index) {
+        if (takes_effect(*sent)) continue;
+        return;
+      }
       const WorldTime end = std::min(turn_.death, turn_.hold == nullptr ? never : turn_.hold->to);
       const WorldTime at = std::max(time_of(*last), end <= with_.until ? end : WorldTime());
       found_.push_back({DeviationKind::missing_request, at + 1ns, last, nullptr, nullptr, usual});
@@ -293,23 +303,20 @@ class TurnComparison {
 
   /// Some locks remove a helper during each hold, such as a temporary file.
   void find_early_release() {
-    const auto ends_hold = [&](const Event& release, const LockTurn& turn) {
-      return release.sent + time_to_acquire >= turn.hold->to;
-    };
     for (const Event* release : own_) {
       if (release->sent <= turn_.hold->from || role_of(*release) != RequestRole::release ||
           !takes_effect(*release) || turn_.hold->to <= with_.until)
         continue;
-      const Event* const acquire = last_of(lead_up_, [&](const Event& one) {
-        return takes_effect(one) && have_same_subject(one, *release);
-      });
-      const bool is_usual = std::ranges::any_of(others_, [&](const LockTurn* other) {
-        return other != rival_ && last_of(other->requests, [&](const Event& one) {
-                                    return is_alike(one, *release) &&
-                                           one.sent > other->hold->from && !ends_hold(one, *other);
-                                  }) != nullptr;
-      });
-      if (acquire != nullptr && !is_usual)
+      const Event* const acquire = last_of(
+          lead_up_, [&](const Event& one) { return takes_effect(one) && undoes(*release, one); });
+      const auto has_it_too = [&](const LockTurn* other) {
+        const auto is_within = [&](const Event& one) {
+          return is_alike(one, *release) && one.sent > other->hold->from &&
+                 one.sent + time_to_acquire < other->hold->to;
+        };
+        return other != rival_ && last_of(other->requests, is_within) != nullptr;
+      };
+      if (acquire != nullptr && std::ranges::none_of(others_, has_it_too))
         found_.push_back({DeviationKind::early_release, release->sent, release, acquire});
     }
   }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checker/usage/holders.hpp"
+#include "checker/usage/lock_use.hpp"
 #include "checker/work/units.hpp"
 #include "core/without_ids.hpp"
 
@@ -16,7 +17,9 @@ constexpr std::size_t most_healthy_turns = 8;
 
 bool asks_again(const Event& request, const LockTurn& turn) {
   if (turn.admission == nullptr || release_of(request, {}) != nullptr) return false;
-  return is_same_kind(request, *turn.admission) || is_same_kind(request, *turn.requests.front());
+  // A turn may begin with what the client did after its last one, which is no attempt.
+  return is_same_kind(request, *turn.admission) || (is_same_kind(request, *turn.requests.front()) &&
+                                                    data_of(request) == data_of(*turn.admission));
 }
 
 bool serve_different_requests(const Event& one, const Event* other) {

@@ -209,12 +209,9 @@ bool is_supported(const Fix& fix, const Outcome& outcome, const Failure& failure
   const bool has_control = outcome.experiment || blame.passing_record() != nullptr;
   if (fix.is_fencing) {
     const auto was_tried = [](const Counterfactual& other) { return !other.fix.empty(); };
-    const auto is_difference = [&](const FaultSpan& fault) {
-      return (fault.kind == FaultKindId::time_zone || fault.kind == FaultKindId::upgrade) &&
-             !blame.is_cleared(fault);
-    };
+    const auto is_upgrade = [](const FaultSpan& one) { return one.kind == FaultKindId::upgrade; };
     return has_control && std::ranges::none_of(outcome.counterfactuals, was_tried) &&
-           std::ranges::none_of(record.faults, is_difference);
+           std::ranges::none_of(record.faults, is_upgrade);
   }
   const auto is_healthy = [&](const Belief& hold) { return is_healthy_hold(hold, record); };
   const auto commits_earlier = [&](const Event& event) {

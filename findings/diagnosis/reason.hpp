@@ -15,6 +15,9 @@ Reason find_reason(const Outcome& outcome, const Failure& failure);
 Reason overlap_reason(const Outcome& outcome, const Incident& incident, const Blame& blame);
 /// Why no client could acquire the lock. `verdict` must be a violated progress property.
 Reason stuck_reason(const Outcome& outcome, const Verdict& verdict);
+Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitLeak& leak);
+/// The outcome must violate no-left-lock.
+Reason left_lock_reason(const Outcome& outcome, const Failure& failure);
 /// Why a store that checks the lock accepted an old write; nothing if it accepted none.
 std::optional<Reason> stale_write_reason(const Outcome& outcome);
 /// Replaces `reason`, which the record gives, if the events of real programs establish a cause. It

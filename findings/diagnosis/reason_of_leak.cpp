@@ -1,10 +1,10 @@
-#include "findings/diagnosis/reason_of_leak.hpp"
-
+// Explains the leaked permits of a real program.
 #include <fmt/core.h>
 
 #include <algorithm>
 
 #include "core/fault_kinds.hpp"
+#include "findings/diagnosis/reason.hpp"
 #include "formats/wording/sentences.hpp"
 
 namespace lockstep {

@@ -1,9 +1,9 @@
-#include "findings/diagnosis/reason_of_left_lock.hpp"
-
+// Why a lock stayed taken although its live client no longer held it.
 #include <fmt/core.h>
 
 #include "checker/usage/left_locks.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
+#include "findings/diagnosis/reason.hpp"
 #include "formats/wording/sentences.hpp"
 
 namespace lockstep {

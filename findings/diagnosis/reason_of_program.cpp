@@ -10,7 +10,6 @@
 #include "findings/diagnosis/cause/lock_history.hpp"
 #include "findings/diagnosis/property_words.hpp"
 #include "findings/diagnosis/reason.hpp"
-#include "findings/diagnosis/reason_of_leak.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "formats/wording/plain.hpp"
 #include "formats/wording/sentences.hpp"

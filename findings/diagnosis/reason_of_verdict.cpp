@@ -9,7 +9,6 @@
 #include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/reason.hpp"
 #include "findings/diagnosis/reason_of_cluster.hpp"
-#include "findings/diagnosis/reason_of_left_lock.hpp"
 #include "findings/diagnosis/requested_lease.hpp"
 #include "findings/diagnosis/severity.hpp"
 #include "findings/diagnosis/timeline_lanes.hpp"

@@ -14,6 +14,13 @@ namespace {
 
 using Departed = Deviation::Kind;
 
+/// A script's hash says nothing.
+std::string unsent_name(const Event& usual, const std::string& name) {
+  return usual.script.empty()                     ? name
+         : role_of(usual) == RequestRole::release ? "release"
+                                                  : "script";
+}
+
 /// The clause, and the mark of the request.
 std::pair<std::string, std::string> words_for(const Deviation& one, const EventLog& log) {
   const auto name = [&](const Event* event) { return statement_name(*event, log); };
@@ -43,7 +50,7 @@ std::pair<std::string, std::string> words_for(const Deviation& one, const EventL
       return {subject + " came from another process than the acquire", "other process"};
     case Departed::missing_request:
       return {fmt::format("{} never sent the {} that normally follows its {}", request.client,
-                          one.usual->script.empty() ? one.usual->name : "script", name(&request)),
+                          unsent_name(*one.usual, one.usual->name), name(&request)),
               ""};
     case Departed::missing_condition:
       return {fmt::format("{} had no condition, so it replaced what {} had written since its {}",
@@ -51,7 +58,7 @@ std::pair<std::string, std::string> words_for(const Deviation& one, const EventL
               "no condition"};
     case Departed::intrusion:
       return {fmt::format("{} had been granted the lock, but {}'s {} came before its next request",
-                          request.client, one.other->client, name(one.other)),
+                          request.client, one.other->client, one.other->name),
               "too late"};
     case Departed::early_release: break;
   }
@@ -63,7 +70,7 @@ std::pair<std::string, std::string> words_for(const Deviation& one, const EventL
 
 StoryStep unsent_step(const Deviation& one) {
   const std::string& client = one.request->client;
-  const std::string request = one.usual->script.empty() ? one.usual->shape : "its next script";
+  const std::string request = unsent_name(*one.usual, one.usual->shape);
   return {.at = one.at,
           .kind = StepKind::witness,
           .who = client,

@@ -2,7 +2,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "checker/usage/lock_use.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
@@ -31,56 +30,36 @@ std::vector<const Belief*> last_hold_before(const Event& request, const Record& 
   return {};
 }
 
-class WaitingHistory {
- public:
-  WaitingHistory(const FailedRun& run, const Event& last, const std::vector<const Belief*>& holds)
-      : run_(run),
-        record_(run.record()),
-        last_(last),
-        history_{.holds = holds, .data = LockData(record_, holds, &last), .until = never} {}
-
-  LockHistory build() && {
-    for (const Belief* hold : history_.holds) {
-      const Requests lead_up = history_.data.lead_up_to(*hold);
-      history_.from = lead_up.empty() ? hold->from : time_of(*lead_up.front());
-    }
-    if (const Event* const change = last_such(is_change)) {
-      add_deciding(change, "last change");
-      history_.observation = fmt::format("the last change of the lock's data was {}'s {}",
-                                         change->client, statement_name(*change, run_.log()));
-    }
-    add_deciding(&last_, last_.answered == never ? "no reply" : "last request");
-    add_deciding(last_such([&](const Event& one) {
-      return one.client == last_.client && one.sent >= history_.from && !is_same_kind(one, last_);
-    }));
-    for (const Belief* hold : history_.holds) add_deciding(history_.data.admission_of(*hold));
-    return std::move(history_);
-  }
-
- private:
-  const Event* last_such(const auto& fits) const {
-    for (const Event* request : std::views::reverse(history_.data.requests())) {
-      if (fits(*request)) return request;
-    }
-    return nullptr;
-  }
-
-  void add_deciding(const Event* request, std::string_view mark = {}) {
-    if (request == nullptr || !history_.marks.try_emplace(request, mark).second) return;
-    history_.deciding.push_back(request);
-    history_.from = std::min(history_.from, time_of(*request));
-  }
-
-  const FailedRun& run_;
-  const Record& record_;
-  const Event& last_;
-  LockHistory history_;
-};
-
 }  // namespace
 
 LockHistory history_of_waiting(const FailedRun& run, const Event& last) {
-  return WaitingHistory(run, last, last_hold_before(last, run.record())).build();
+  const std::vector<const Belief*> holds = last_hold_before(last, run.record());
+  LockHistory history{.holds = holds, .data = LockData(run.record(), holds, &last), .until = never};
+  const auto last_such = [&](const auto& fits) {
+    const Requests& all = history.data.requests();
+    const auto found = std::find_if(all.rbegin(), all.rend(), fits);
+    return found == all.rend() ? nullptr : *found;
+  };
+  const auto add_deciding = [&](const Event* request, std::string_view mark = {}) {
+    if (request == nullptr || !history.marks.try_emplace(request, mark).second) return;
+    history.deciding.push_back(request);
+    history.from = std::min(history.from, time_of(*request));
+  };
+  for (const Belief* hold : holds) {
+    const Requests lead_up = history.data.lead_up_to(*hold);
+    history.from = lead_up.empty() ? hold->from : time_of(*lead_up.front());
+  }
+  if (const Event* const change = last_such([](const Event* one) { return is_change(*one); })) {
+    add_deciding(change, "last change");
+    history.observation = fmt::format("the last change of the lock's data was {}'s {}",
+                                      change->client, statement_name(*change, run.log()));
+  }
+  add_deciding(&last, last.answered == never ? "no reply" : "last request");
+  add_deciding(last_such([&](const Event* one) {
+    return one->client == last.client && one->sent >= history.from && !is_same_kind(*one, last);
+  }));
+  for (const Belief* hold : holds) add_deciding(history.data.admission_of(*hold));
+  return history;
 }
 
 std::vector<StoryStep> silence_steps(const Outcome& outcome, const std::string& client) {
