@@ -17,9 +17,11 @@ constexpr std::size_t most_healthy_turns = 8;
 
 bool asks_again(const Event& request, const LockTurn& turn) {
   if (turn.admission == nullptr || release_of(request, {}) != nullptr) return false;
+  if (is_same_kind(request, *turn.admission)) return true;
   // A turn may begin with what the client did after its last one, which is no attempt.
-  return is_same_kind(request, *turn.admission) || (is_same_kind(request, *turn.requests.front()) &&
-                                                    data_of(request) == data_of(*turn.admission));
+  return is_same_kind(request, *turn.requests.front()) && may_change(request) &&
+         data_of(request) == data_of(*turn.admission) &&
+         std::ranges::count(request.accesses, DataAccess::Kind::remove, &DataAccess::kind) == 0;
 }
 
 bool serve_different_requests(const Event& one, const Event* other) {
