@@ -27,7 +27,8 @@ ReplyClass class_of(const Event& request) {
 }
 
 bool takes_effect(const Event& request) {
-  return request.protocol != Protocol::unknown && request.result.is_ok() && is_change(request);
+  const bool has_result = request.result.is_ok() || request.result.is_error();
+  return request.protocol != Protocol::unknown && has_result && is_change(request);
 }
 
 bool sets_lease(const Event& request) {
@@ -161,8 +162,9 @@ class TurnComparison {
   void compare_reply(const Event& request) {
     const ReplyClass own = class_of(request);
     if (own == ReplyClass::effect) return;
-    if (own == ReplyClass::none && takes_effect(request) && rival_ == nullptr &&
-        role_of(request) != RequestRole::release && role_of(request) != RequestRole::renew)
+    // An error that hides a write misleads its client as a lost reply does.
+    if (takes_effect(request) && rival_ == nullptr && role_of(request) != RequestRole::release &&
+        role_of(request) != RequestRole::renew)
       return note_lost_reply(request);
     // A waiter is refused by any lock, and may then clean up what it never got.
     const bool has_lock = turn_.hold != nullptr ||

@@ -111,7 +111,8 @@ Event event_of_request(const HttpMessage<true>& request) {
 std::string closing_response(const WholeHttpMessage& response, bool has_body) {
   const BeastText reason = http::obsolete_reason(static_cast<http::status>(response.status));
   std::string bytes = "HTTP/1.1 " + std::to_string(response.status) + " " + std::string(reason);
-  for (const auto& [name, value] : response.headers) bytes += "\r\n" + name + ": " + value;
+  for (const auto& [name, value] : response.headers)
+    bytes.append("\r\n").append(name).append(": ").append(value);
   return bytes + "\r\nContent-Length: " + std::to_string(response.body.size()) +
          "\r\nConnection: close\r\n\r\n" + (has_body ? response.body : "");
 }

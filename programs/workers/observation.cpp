@@ -168,9 +168,9 @@ std::unique_ptr<programs::Tap> WorkerCluster::watch_points(Env& env,
   if (end.is_server) return points_->watch_answers(env, std::move(tap));
   const bool is_one_of_many = clients_.contains(end.peer) || !role_of(end.peer).cluster.empty();
   using Origin = ObservedConnection::Origin;
-  return points_->watch_requests(
-      env, is_one_of_many ? group_of_node(peer) : peer, std::move(tap),
-      role_of(env.id()).origin == Origin::application && role_of(end.peer).origin == Origin::server);
+  return points_->watch_requests(env, is_one_of_many ? group_of_node(peer) : peer, std::move(tap),
+                                 role_of(env.id()).origin == Origin::application &&
+                                     role_of(end.peer).origin == Origin::server);
 }
 
 events::NodeRole WorkerCluster::role_of(NodeId node) const {

@@ -36,9 +36,9 @@ std::pair<std::string, std::string> words_for(const Deviation& one, const EventL
                           one.usual == nullptr ? "" : ", whereas it normally takes effect"),
               request.answered == never ? "no reply" : "fails"};
     case Departed::lost_reply:
-      return {fmt::format("{} took effect, but got no reply{}", subject,
+      return {fmt::format("{} took effect, but {}{}", subject, reply,
                           one.other == nullptr ? "" : ". Its own write then refused its retry"),
-              "reply lost"};
+              request.answered == never ? "reply lost" : "took effect"};
     case Departed::session:
       return {
           fmt::format("{} {}, because {} on another connection than the acquire", subject, reply,
