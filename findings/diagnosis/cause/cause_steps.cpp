@@ -97,7 +97,10 @@ const LockOperation* lock_call_of(const Event& event, const EventLog& log) {
            (event.action == Event::Action::lock || (one.scope == LockOperation::Scope::key &&
                                                     std::ranges::any_of(log.grants, is_its_grant)));
   });
-  return call == event.locks.end() ? nullptr : &*call;
+  if (call == event.locks.end()) return nullptr;
+  // An acquire that overwrites another grant removes that one first.
+  const LockOperation& last = event.locks.back();
+  return call->kind == LockOperation::Kind::remove && last.lock == call->lock ? &last : &*call;
 }
 
 std::string_view verb_of(const LockOperation& call) {
