@@ -329,5 +329,20 @@ TEST(Classifier, AnErrorInLockstepIsNoFinding) {
   EXPECT_EQ(run.result({}), "nothing");
 }
 
+TEST(AcceptedCrash, ExcusesAStuckLockOnlyIfItHasNoLeaseAndItsClientDied) {
+  LockType type = program_with(GrantLifetime::lease);
+  const auto stuck_after = [](const char* kind) {
+    return FailedRun("deadlock-freedom").after({kind, {"app-1"}, {}, 1s});
+  };
+  EXPECT_EQ(stuck_after("crash").result(type), "bug stuck-lock");
+  type.may_outlive_holder = true;
+  EXPECT_EQ(stuck_after("crash").result(type), "risk client-crash");
+  EXPECT_EQ(stuck_after("sigint").result(type), "risk client-crash");
+  EXPECT_EQ(stuck_after("connection-reset").result(type), "bug stuck-lock");
+  const LockOperation leased{.lock = "job", .lease = 6s};
+  EXPECT_EQ(stuck_after("crash").with_late_polls(EventResult::Status::ok, {leased}).result(type),
+            "bug stuck-lock");
+}
+
 }  // namespace
 }  // namespace lockstep::assess

@@ -1,0 +1,46 @@
+// The races that follow from a first one, on runs that are written by hand.
+#include "harness/assess/plan/timer_races.hpp"
+
+#include <gmock/gmock.h>
+
+#include "core/interruptions.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+using testing::ElementsAre;
+
+/// "detail amount" for each further race, if the first one has lasted that long.
+std::vector<std::string> races_after(Duration length, std::uint32_t earlier_timers = 0) {
+  const Fault first{"timer-race", {"self"}, {}, 8s, 0, std::string(timer_race::reply_after)};
+  const Trial trial{.scenario = {},
+                    .attempts = {{.main = {.fault = first, .earlier_timers = earlier_timers},
+                                  .condition = conditions::timer_race}}};
+  TrialRun run{.outcome = {}, .attempts_of_faults = {0}};
+  run.outcome.record.faults = {{0, first.kind, {"client-1"}, "", WorldTime{}, WorldTime{length}}};
+  run.outcome.record.healed_at = WorldTime{20s};
+  std::vector<std::string> races;
+  for (const Trial& next : further_timer_races(trial, run)) {
+    for (const Attempt& one : next.attempts) {
+      races.push_back(one.main.fault.detail + " " +
+                      std::to_string(Duration(one.main.fault.amount) / 1ms));
+    }
+  }
+  return races;
+}
+
+TEST(FurtherTimerRaces, AimJustBeforeTheTimerThatWasFoundAndLookForTheNext) {
+  EXPECT_THAT(races_after(2010ms), ElementsAre("reply-before 1995", "reply-after 2010"));
+}
+
+TEST(FurtherTimerRaces, EndWithTheThirdTimer) {
+  EXPECT_THAT(races_after(2010ms, 2), ElementsAre("reply-before 1995"));
+}
+
+TEST(FurtherTimerRaces, DoNotFollowARaceThatFoundNoTimer) {
+  EXPECT_THAT(races_after(21ms), ElementsAre());
+  EXPECT_THAT(races_after(8s), ElementsAre());
+}
+
+}  // namespace
+}  // namespace lockstep::assess
