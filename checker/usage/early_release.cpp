@@ -22,16 +22,16 @@ Requests writes_under(const ObservedGrant& grant, const Event& write, const Even
 
 /// How many requests like `write` a grant of the lock covers at most; zero unless all are covered.
 std::size_t most_covered(const Event& write, const std::string& lock, const EventLog& log) {
-  std::set<const Event*> covered;
+  std::set<std::size_t> covered;
   std::size_t most = 0;
   for (const ObservedGrant& grant : log.grants) {
     if (without_ids(grant.key) != without_ids(lock)) continue;
     const Requests writes = writes_under(grant, write, log);
-    covered.insert(writes.begin(), writes.end());
+    for (const Event* one : writes) covered.insert(one->index);
     most = std::max(most, writes.size());
   }
   const auto is_outside = [&](const Event& one) {
-    return log.is_from_application(one) && is_alike(one, write) && !covered.contains(&one);
+    return log.is_from_application(one) && is_alike(one, write) && !covered.contains(one.index);
   };
   return std::ranges::any_of(log.events, is_outside) ? 0 : most;
 }

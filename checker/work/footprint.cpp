@@ -146,9 +146,9 @@ class FootprintReader {
       if (replaces_resource(event.name)) uses.push_back({UseKind::write, store, event.statement});
       return uses;
     }
-    const bool is_opaque = event.protocol == Protocol::unknown ||
-                           is_over_http(event.protocol) || !event.is_understood ||
-                           is_coordination(event.protocol) || event.protocol == Protocol::nats ||
+    const bool is_opaque = event.protocol == Protocol::unknown || is_over_http(event.protocol) ||
+                           !event.is_understood || is_coordination(event.protocol) ||
+                           event.protocol == Protocol::nats ||
                            (is_sql(event.protocol) && calls_routine(event, *units_.schema));
     if (is_opaque) uses = {{UseKind::read, store}, {UseKind::write, store}};
     const bool reads_any_key = event.name == "KEYS" || event.name == "SCAN" ||

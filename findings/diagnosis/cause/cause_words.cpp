@@ -115,8 +115,8 @@ constexpr MechanismWords mechanism_words[] = {
      "Check the result of each call that creates or writes the lock file. If one fails, remove "
      "what was written, and stay out of the critical section.",
      Assumption::granted_first},
-    {Mechanism::expired, "expired", "{holder}'s {lease} lease on {lock} expired during its work",
-     "", Assumption::work_fits_the_lease},
+    {Mechanism::expired, "expired", "{holder}'s {lease} on {lock} expired during its work", "",
+     Assumption::work_fits_the_lease},
     {Mechanism::expired_before_work, "expired", "the lease expired before {holder} began its work",
      "", Assumption::awake_holder},
     {Mechanism::taken_over, "taken-over",
@@ -136,7 +136,7 @@ constexpr MechanismWords mechanism_words[] = {
      "{remover} deleted {lock} while {holder} held it", owner_check_fix,
      Assumption::release_of_its_own},
     {Mechanism::release_after_expiry, "release-after-expiry",
-     "{holder}'s {lease} lease on {lock} expired, and its release then deleted {rival}'s lock",
+     "{holder}'s {lease} on {lock} expired, and its release then deleted {rival}'s lock",
      owner_check_fix, Assumption::release_of_its_own},
     {Mechanism::file_deleted, "file-deleted",
      "{remover} deleted {lock} while {holder} had it open, so {rival} created and locked a new "

@@ -222,7 +222,7 @@ class GapFinder {
     const InferredHold& hold = lock.grant->hold;
     if (hold.loss == GrantLoss::none || hold.lost_at > side.span.to) return false;
     const std::string& server = cause_.facts["server"] = log_.events[hold.acquire].server;
-    cause_.facts["lease"] = format_rounded(hold.lease);
+    cause_.facts["lease"] = hold.lease > 0s ? format_rounded(hold.lease) + " lease" : "lease";
     if (hold.loss == GrantLoss::deleted) {
       const Event& removal = log_.events[hold.deleted_by.value_or(hold.acquire)];
       cause_.facts["remover"] = removal.client;

@@ -152,8 +152,7 @@ bool reaches_beyond_store(const ObservedGrant& grant, const EventLog& log) {
 
 bool is_of_session(const ObservedGrant& grant, const Record& record) {
   const Protocol protocol = record.events->events[grant.hold.acquire].protocol;
-  return is_coordination(protocol) ||
-         (protocol == Protocol::consul && grant.scope == Scope::row);
+  return is_coordination(protocol) || (protocol == Protocol::consul && grant.scope == Scope::row);
 }
 
 /// Consul keeps a session for twice its TTL, and then keeps its keys locked for 15 s by default.
@@ -222,9 +221,9 @@ void learn_servers(const Outcome& outcome, Profile& profile) {
     if (std::ranges::count(names.servers, connection.server) == 0) continue;
     add(profile.servers, connection.server);
     // ZooKeeper and etcd may have a lock that the run does not prove.
-    profile.has_unreadable_protocol |=
-        !connection.is_readable || is_coordination(connection.protocol) ||
-        connection.protocol == Protocol::consul;
+    profile.has_unreadable_protocol |= !connection.is_readable ||
+                                       is_coordination(connection.protocol) ||
+                                       connection.protocol == Protocol::consul;
     // What only answers HTTP is another party's API, unless it may be the lock service.
     if (connection.protocol != Protocol::http || profile.reports_holds)
       add(profile.stores, connection.server);

@@ -30,9 +30,8 @@ Trial rolling_upgrade(const Outcome& observed, const Profile& profile,
   const Duration step = std::chrono::ceil<std::chrono::seconds>(
       lease + 4 * (std::min(profile.work, lease) + profile.retry_interval) +
       observed.scenario.programs.period + 2s);
-  Trial trial{.scenario = observed.scenario,
-              .conditions = {conditions::upgrade},
-              .reports_risks = false};
+  Trial trial{
+      .scenario = observed.scenario, .conditions = {conditions::upgrade}, .reports_risks = false};
   const auto restart = [&](const std::string& replica, WorldTime at) {
     trial.scenario.faults.push_back({"sigterm", {replica}, {.at = at}, time_of_restart});
   };

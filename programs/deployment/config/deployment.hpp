@@ -47,8 +47,8 @@ struct ClusterTraits {
   ServerGroup group{};  // without its nodes
   LogRegex leader_begins{};
   LogRegex leader_ends{};
-  LogRegex notable{};      // other lines that may explain a failure
-  std::string protocol{};  // as in ServiceKind
+  LogRegex notable{};           // other lines that may explain a failure
+  std::string protocol{};       // as in ServiceKind
   std::string remove_member{};  // commands, which are both set or both empty
   std::string add_member{};
 };
