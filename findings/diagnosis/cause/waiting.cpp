@@ -164,14 +164,14 @@ class WaitSearch {
     return last;
   }
 
-  /// The acquisition of the lock that is still in force. Those of a session are nested.
+  /// The acquisition of the lock that is still in force. Those of a connection are nested.
   const Event* open_acquisition(const std::string& lock) const {
     std::vector<const Event*> open;
     for (const Event& event : log_.events) {
       const LockOperation* const acquire = operation_of(event, WaitKind::acquire, lock);
       const LockOperation* const release = release_of(event, lock);
       if (acquire != nullptr && acquire->succeeded) {
-        if (!open.empty() && (open.back()->connection != event.connection ||
+        if (!open.empty() && (!event.connection || open.back()->connection != event.connection ||
                               acquire->scope != LockOperation::Scope::session)) {
           open.clear();
         }

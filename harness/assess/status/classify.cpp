@@ -436,7 +436,11 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
   }
   const Classifier classifier(outcome, trial, type);
   if (std::optional<Symptom> bug = classifier.bug()) return bug;
-  std::optional<Symptom> limit = trial.reports_risks ? classifier.limit_of_design() : std::nullopt;
+  std::optional<Symptom> limit = classifier.limit_of_design();
+  // Without its symptom, a lock that an accepted death leaves stuck would count as a stalled run.
+  const bool is_accepted_death =
+      type.may_outlive_holder && limit && limit->id == name_of(FaultId::client_crash);
+  if (!trial.reports_risks && !is_accepted_death) return std::nullopt;
   // No SQL server has a statement timeout by default.
   const std::shared_ptr<const EventLog>& log = outcome.record.events;
   if (limit && limit->id == name_of(FaultId::sql_timeout) && log &&

@@ -339,6 +339,9 @@ TEST(AcceptedCrash, ExcusesAStuckLockOnlyIfItHasNoLeaseAndItsClientDied) {
   EXPECT_EQ(stuck_after("crash").result(type), "risk client-crash");
   EXPECT_EQ(stuck_after("sigint").result(type), "risk client-crash");
   EXPECT_EQ(stuck_after("connection-reset").result(type), "bug stuck-lock");
+  const Trial without_risks{
+      .scenario = {}, .conditions = {conditions::sigint}, .reports_risks = false};
+  EXPECT_TRUE(classify(stuck_after("sigint").outcome(), without_risks, type));
   const LockOperation leased{.lock = "job", .lease = 6s};
   EXPECT_EQ(stuck_after("crash").with_late_polls(EventResult::Status::ok, {leased}).result(type),
             "bug stuck-lock");

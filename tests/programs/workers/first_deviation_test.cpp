@@ -142,5 +142,27 @@ for seconds in 0.1, 4:
   EXPECT_THAT(found.fix.text, IsEmpty());
 }
 
+TEST_F(FirstDeviation, AFileLockThatWasClosedIsNotTheOneThatIsStillHeld) {
+  scenario.programs.services = {"none"};
+  const Diagnosis found = diagnosis_of("deadlock-freedom", R"(
+import fcntl
+while True:
+    say("wants")
+    file = os.open("/dev/shm/shared/job", os.O_CREAT | os.O_RDWR)
+    while True:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            break
+        except OSError:
+            time.sleep(0.7)
+    work()
+    if me == "client-2":
+        time.sleep(999)
+    os.close(file)
+    time.sleep(1)
+)");
+  EXPECT_THAT(found.cause, HasSubstr("client-2 acquired job and never released it"));
+}
+
 }  // namespace
 }  // namespace lockstep
