@@ -185,6 +185,11 @@ do_accuracy() {
   prepare_script accuracy "$@"
   if [[ ! " $* " =~ \ (-h|--help)\  ]]; then
     need_py_spy
+    # Debian lacks these servers. Their clients name them in `Service:` comments.
+    local servers=$root/build/libraries/conda/bin
+    [[ -x $servers/moto_server && -x $servers/consul && -x $servers/kube-apiserver ]] ||
+      "$root/data/libraries/install.sh" "$root/build/libraries" "$root"/tests/accuracy/generated/stores/*.py >&2
+    PATH=$servers:$PATH
     # The cases that are plugins need the installed headers.
     cmake --install "$root/build/quick" --prefix "$root/build/installed" >"$root/build/install.log"
   fi

@@ -134,7 +134,9 @@ elfutils             | accuracy | finds those of native programs
 postgresql           | accuracy | a database of the cases
 mariadb-server       | accuracy | another one
 redis-server         | accuracy | their Redis
-etcd-server          | accuracy | the store of a generated lock
+etcd-server          | accuracy | the store of a generated lock, and of Kubernetes
+nats-server          | accuracy | the store of another one
+pgbouncer            | accuracy | the pooler of another one
 gunicorn             | accuracy | serves a case in Python
 python3-flask        | accuracy | its framework
 python3-psycopg2     | accuracy | a driver for Python

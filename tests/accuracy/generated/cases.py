@@ -11,7 +11,22 @@ Json = dict[str, Any]
 HERE = Path(__file__).resolve().parent
 USES = ["loop-waits", "loop-gives-up", "schedule-tries", "once-waits", "once-gives-up"]
 USES += ["once-tries", "threads", "tasks"]
-CLIENTS = {"redis": "redis", "redis:3": "redis", "postgres": "postgres", "etcd": "etcd"}
+# The values of --service that differ from a design's SERVICE. Lockstep's `nats` is a cluster, which
+# in NATS 2.9.10 can accept two writes that expect the same revision.
+ARGUMENTS = {"peers": "none", "nats": "/usr/sbin/nats-server -js -sd {data}"}
+# The modules in stores/ that each service needs, besides `connection`.
+CLIENTS = {
+    "redis": ["redis"],
+    "redis:3": ["redis"],
+    "postgres": ["postgres"],
+    "pgbouncer": ["postgres"],
+    "etcd": ["etcd"],
+    "nats": ["nats"],
+    "consul:1": ["http", "consul"],
+    "kubernetes": ["http", "kubernetes"],
+    "dynamodb": ["http", "aws", "dynamodb"],
+    "s3": ["http", "aws", "s3"],
+}
 SAMPLE_SEED = 1
 # The sample has one case for each of these pairs of a service and a status.
 SAMPLE = [("redis", "bug")] * 3 + [("redis", "risk"), ("none", "bug"), ("none", "pass")]
@@ -43,7 +58,7 @@ def cases_of(design: Path) -> Iterator[tuple[Json, str, str]]:
     service, left_out = facts["SERVICE"], facts.get("LEFT_OUT", {})
     files = ["worker.py", "runtime.py", "lock.py", f"designs/{design.name}"]
     if service in CLIENTS:
-        files += ["stores/connection.py", f"stores/{CLIENTS[service]}.py"]
+        files += [f"stores/{module}.py" for module in ["connection", *CLIENTS[service]]]
     for flaw, faults in {"right": "pause", **facts["FLAWS"]}.items():
         for use in USES:
             if use in left_out.get(flaw, []) + left_out.get("*", []):
@@ -54,7 +69,7 @@ def cases_of(design: Path) -> Iterator[tuple[Json, str, str]]:
                 "directory": ".",
                 "files": files,
                 "prepare": "python3 -S -E -m compileall -q .",
-                "arguments": [command, "--service", "none" if service == "peers" else service],
+                "arguments": [command, "--service", ARGUMENTS.get(service, service)],
                 "accepted": [facts["RIGHT"] if flaw == "right" else "bug"],
             }
             if flaw != "right":

@@ -31,11 +31,19 @@ class Connection:
     def send(self, data: bytes) -> None:
         self.socket.sendall(data)
 
-    async def receive(self) -> None:
+    async def next_bytes(self) -> bytes:
         await runtime.ready(self.socket, self.timeout)
         if not (data := self.socket.recv(65536)):
             raise ConnectionError("the server closed the connection")
-        self.received += data
+        return data
+
+    async def receive(self) -> None:
+        self.received += await self.next_bytes()
+
+    async def line(self) -> str:
+        while b"\r\n" not in self.received:
+            await self.receive()
+        return (await self.read(self.received.index(b"\r\n") + 2))[:-2].decode()
 
     async def read(self, size: int) -> bytes:
         while len(self.received) < size:

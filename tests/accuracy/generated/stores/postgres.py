@@ -8,8 +8,8 @@ def sized(body: bytes) -> bytes:
 
 
 class Postgres(Connection):
-    def __init__(self) -> None:
-        super().__init__("postgres", 5432)
+    def __init__(self, host: str = "postgres", port: int = 5432) -> None:
+        super().__init__(host, port)
 
     async def __call__(self, statement: str) -> list[str]:
         """Returns the rows of a result with one column."""

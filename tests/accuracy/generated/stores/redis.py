@@ -19,10 +19,8 @@ class Redis(Connection):
             return await self.reply()
 
     async def reply(self) -> object:
-        while b"\r\n" not in self.received:
-            await self.receive()
-        line = (await self.read(self.received.index(b"\r\n") + 2)).decode()
-        kind, text = line[0], line[1:-2]
+        line = await self.line()
+        kind, text = line[0], line[1:]
         if kind == "-":
             raise OSError(text)
         if kind in "+:":
