@@ -9,6 +9,7 @@
 #include "checker/properties/verdicts.hpp"
 #include "checker/properties/waits_for.hpp"
 #include "checker/property.hpp"
+#include "checker/usage/self_waits.hpp"
 #include "core/time.hpp"
 
 namespace lockstep {
@@ -458,7 +459,19 @@ Verdict starved(const Starvation& wait) {
   return verdict;
 }
 
+Verdict waited_for_itself(const Case& judged, const SelfWait& wait) {
+  EvidenceList story(judged);
+  story.believed(*wait.hold);
+  story.did(*wait.acquire);
+  std::string what = fmt::format("{} asked for {} while it held it, and waited in vain for {}",
+                                 story.who(wait.hold->process), wait.hold->lock,
+                                 length_text(wait.until - wait.acquire->time));
+  return violated(true, wait.until, std::move(what), std::move(story), {BreachKind::self_wait});
+}
+
 Verdict judge(const Case& judged) {
+  if (const auto wait = find_self_wait(judged.record, judged.liveness_bound / 2))
+    return waited_for_itself(judged, *wait);
   if (judged.record.starvation) return starved(*judged.record.starvation);
   if (judged.liveness_bound <= Duration::zero()) {
     return unknown(is_claimed(judged),

@@ -254,7 +254,9 @@ class TurnComparison {
       const bool only_renews = role_of(*usual) == RequestRole::renew && sets_lease(*last);
       const bool is_work =
           role_of(*usual) == RequestRole::other && data_of(*usual) != data_of(*last);
-      if (2 * count <= std::ssize(sequels) || only_renews || is_work) continue;
+      const bool starts_next_turn =
+          role_of(*last) == RequestRole::release && role_of(*usual) == RequestRole::acquire;
+      if (2 * count <= std::ssize(sequels) || only_renews || is_work || starts_next_turn) continue;
       // If it was sent and has failed, that is the deviation.
       if (const Event* const sent = last_of(own_, is_it); sent && sent->index >= last->index) {
         if (takes_effect(*sent)) continue;

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "checker/usage/tenures.hpp"
+#include "checker/usage/stored_grants.hpp"
 #include "core/interruptions.hpp"
 #include "core/without_ids.hpp"
 
@@ -16,9 +16,9 @@ constexpr Duration shortest_left_time = 1s;
 /// A client may have stopped waiting for a reply that took longer.
 constexpr Duration longest_prompt_reply = 50ms;
 
-/// A part of a tenure in which its client reported no hold.
+/// A part of a grant in which its client reported no hold.
 struct IdleTime {
-  const Belief* after = nullptr;  // null at the start of the tenure
+  const Belief* after = nullptr;  // null at the start of the grant
   WorldTime from{};
   WorldTime to{};
   bool ends_with_hold = false;
@@ -39,18 +39,18 @@ HoldsByClient reported_holds_in(const Record& record) {
   return holds;
 }
 
-std::vector<IdleTime> idle_times_of(const Tenure& tenure, const HoldsByClient& holds) {
+std::vector<IdleTime> idle_times_of(const StoredGrant& grant, const HoldsByClient& holds) {
   std::vector<IdleTime> times;
-  IdleTime next{.from = tenure.from};
-  if (const auto own = holds.find(tenure.client()); own != holds.end()) {
+  IdleTime next{.from = grant.from};
+  if (const auto own = holds.find(grant.client()); own != holds.end()) {
     for (const Belief* hold : own->second) {
-      if (hold->from >= tenure.to) break;
+      if (hold->from >= grant.to) break;
       if (hold->to <= next.from) continue;
       if (hold->from > next.from) times.push_back({next.after, next.from, hold->from, true});
       next = {.after = hold, .from = hold->to};
     }
   }
-  if (next.from < tenure.to) times.push_back({next.after, next.from, tenure.to});
+  if (next.from < grant.to) times.push_back({next.after, next.from, grant.to});
   return times;
 }
 
@@ -70,14 +70,14 @@ bool spares_store(std::string_view kind) {
          kind == FaultKindId::http_error || kind == FaultKindId::connection_reset;
 }
 
-/// Judges one idle time of one tenure.
+/// Checks one idle time of one grant.
 class IdleTimeCheck {
  public:
-  IdleTimeCheck(const Record& record, const Tenure& tenure, IdleTime idle, Duration grace)
+  IdleTimeCheck(const Record& record, const StoredGrant& grant, IdleTime idle, Duration grace)
       : record_(record),
         log_(*record.events),
-        tenure_(tenure),
-        taken_by_(*tenure.taken_by),
+        grant_(grant),
+        taken_by_(*grant.taken_by),
         idle_(idle),
         grace_(grace) {}
 
@@ -95,8 +95,8 @@ class IdleTimeCheck {
       return std::nullopt;
     const Event* const refusal = first_refusal();
     // Without a lease in the requests, the lock may have ended in a way that they do not show.
-    if (refusal == nullptr && tenure_.expires == never && !is_used_again()) return std::nullopt;
-    return LeftLock{.lock = tenure_.lock(),
+    if (refusal == nullptr && grant_.expires == never && !is_used_again()) return std::nullopt;
+    return LeftLock{.lock = grant_.lock(),
                     .taken_by = &taken_by_,
                     .hold = idle_.after,
                     .release = release_,
@@ -109,18 +109,18 @@ class IdleTimeCheck {
 
  private:
   bool hits_client(const FaultSpan& fault) const {
-    return std::ranges::count(fault.targets, tenure_.client()) > 0;
+    return std::ranges::count(fault.targets, grant_.client()) > 0;
   }
 
   /// A renewal that finds no lock may look like an acquire, but its client sent it as the holder.
   bool is_renewal() const {
-    return tenure_.operation->kind == LockOperation::Kind::renew ||
+    return grant_.operation->kind == LockOperation::Kind::renew ||
            (has_reported_holds(record_) &&
             std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
               return hold.from <= taken_by_.sent && taken_by_.sent < hold.to &&
-                     hold.to <= tenure_.from &&
+                     hold.to <= grant_.from &&
                      record_.processes.at(static_cast<std::size_t>(hold.process)) ==
-                         tenure_.client();
+                         grant_.client();
             }));
   }
 
@@ -130,11 +130,11 @@ class IdleTimeCheck {
     // A client cannot know whether an acquire that it has cancelled got a lease. But it can wait
     // for its own thread, and close a session.
     const bool can_know = taken_by_.protocol == Protocol::file || is_renewal() ||
-                          tenure_.operation->scope == LockOperation::Scope::session;
+                          grant_.operation->scope == LockOperation::Scope::session;
     return can_know && !is_still_acquiring() &&
            std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
              return fault.kind == FaultKindId::timer_race && hits_client(fault) &&
-                    fault.from <= tenure_.from && taken_by_.sent - longest_prompt_reply <= fault.to;
+                    fault.from <= grant_.from && taken_by_.sent - longest_prompt_reply <= fault.to;
            });
   }
 
@@ -162,13 +162,13 @@ class IdleTimeCheck {
     for (const Op& op : record_.history) {
       if (op.time > at) break;
       if (op.f == "acquire" && op.process >= 0 &&
-          record_.processes.at(static_cast<std::size_t>(op.process)) == tenure_.client())
+          record_.processes.at(static_cast<std::size_t>(op.process)) == grant_.client())
         is_open = op.type == OpType::invoke && op.time <= taken_by_.sent;
     }
     return is_open || std::ranges::any_of(log_.events, [&](const Event& event) {
-             return event.client == tenure_.client() && event.sent > taken_by_.sent &&
+             return event.client == grant_.client() && event.sent > taken_by_.sent &&
                     event.sent < idle_.to && !event.locks.empty() &&
-                    operation_on(tenure_.lock(), event) == nullptr;
+                    operation_on(grant_.lock(), event) == nullptr;
            });
   }
 
@@ -196,13 +196,21 @@ class IdleTimeCheck {
     });
   }
 
+  /// The script of a reentrant lock may only count down.
+  bool is_release_script(const Event& event) const {
+    return !event.script.empty() && std::ranges::any_of(log_.events, [&](const Event& other) {
+      return other.script == event.script && other.shape == event.shape &&
+             asks_for_release(operation_on(grant_.lock(), other));
+    });
+  }
+
   /// Whether the store failed the client, or the client only took its time. Also sets `release_`.
   bool has_excuse_in_requests() {
     bool was_slow = false;
     for (std::size_t i = taken_by_.index; i < log_.events.size(); ++i) {
       const Event& event = log_.events[i];
-      if (event.client != tenure_.client() || store_of(event, log_) != tenure_.store) continue;
-      const LockOperation* const operation = operation_on(tenure_.lock(), event);
+      if (event.client != grant_.client() || store_of(event, log_) != grant_.store) continue;
+      const LockOperation* const operation = operation_on(grant_.lock(), event);
       if (event.sent > idle_.from + grace_) {
         if (operation != nullptr && operation->kind == LockOperation::Kind::acquire) break;
         if (asks_for_release(operation) && release_ == nullptr && event.sent >= idle_.to &&
@@ -212,10 +220,15 @@ class IdleTimeCheck {
       }
       const bool is_work =
           operation == nullptr && (idle_.after == nullptr || event.sent < idle_.after->to);
+      // A client that went on to hold the lock has got over the failures of its acquire.
+      if (idle_.after != nullptr && event.sent < idle_.after->from) continue;
       if (has_failed_client(event, is_work) ||
           (asks_for_release(operation) && event.answered == never))
         return true;
-      if (asks_for_release(operation) && event.sent >= tenure_.from) release_ = &event;
+      // Lockstep could not reproduce this script, so it may have freed the lock.
+      if (!event.script.empty() && !event.is_observed && event.result.is_ok()) return true;
+      if ((asks_for_release(operation) || is_release_script(event)) && event.sent >= grant_.from)
+        release_ = &event;
       was_slow |= operation != nullptr && event.answered - event.sent > longest_prompt_reply;
     }
     // After a timeout, the client does not know whether it still has the lock.
@@ -225,7 +238,7 @@ class IdleTimeCheck {
   /// Whether the client's next hold relies on the lock, because it has not acquired it again.
   bool is_used_again() const {
     return idle_.ends_with_hold && std::ranges::none_of(log_.events, [&](const Event& event) {
-             const LockOperation* const operation = operation_on(tenure_.lock(), event);
+             const LockOperation* const operation = operation_on(grant_.lock(), event);
              return operation != nullptr && operation->succeeded && event.sent > idle_.from &&
                     event.sent < idle_.to && operation->kind != LockOperation::Kind::check;
            });
@@ -233,10 +246,10 @@ class IdleTimeCheck {
 
   const Event* first_refusal() const {
     const auto found = std::ranges::find_if(log_.events, [&](const Event& event) {
-      const LockOperation* const operation = operation_on(tenure_.lock(), event);
+      const LockOperation* const operation = operation_on(grant_.lock(), event);
       if (operation == nullptr || operation->kind != LockOperation::Kind::acquire ||
-          event.client == tenure_.client() || event.sent >= idle_.to ||
-          store_of(event, log_) != tenure_.store)
+          event.client == grant_.client() || event.sent >= idle_.to ||
+          store_of(event, log_) != grant_.store)
         return false;
       const bool was_refused = !operation->succeeded && event.answered != never;
       return (was_refused && event.sent >= idle_.from + grace_) ||
@@ -247,7 +260,7 @@ class IdleTimeCheck {
 
   const Record& record_;
   const EventLog& log_;
-  const Tenure& tenure_;
+  const StoredGrant& grant_;
   const Event& taken_by_;
   IdleTime idle_;
   Duration grace_;
@@ -255,10 +268,10 @@ class IdleTimeCheck {
 };
 
 /// A lock on several independent stores, such as Redlock, is taken only if most of them keep it.
-bool is_on_most_stores(const LeftLock& left, const std::vector<Tenure>& all, Duration grace) {
+bool is_on_most_stores(const LeftLock& left, const std::vector<StoredGrant>& all, Duration grace) {
   std::set<std::string> stores;
   std::set<std::string> keeping;
-  for (const Tenure& one : all) {
+  for (const StoredGrant& one : all) {
     if (one.lock() != left.lock) continue;
     stores.insert(one.store);
     if (one.client() == left.taken_by->client && one.taken_by->sent <= left.since + grace &&
@@ -268,27 +281,65 @@ bool is_on_most_stores(const LeftLock& left, const std::vector<Tenure>& all, Dur
   return keeping.size() * 2 > stores.size();
 }
 
+/// Whether the client changed other data than its locks during a hold of this grant.
+bool has_worked_under(const StoredGrant& grant, const Record& record, const HoldsByClient& holds) {
+  const std::vector<IdleTime> idle = idle_times_of(grant, holds);
+  const bool has_ended = !idle.empty() && idle.back().after != nullptr;
+  const WorldTime end = has_ended ? idle.back().from : grant.to;
+  const std::deque<Event>& events = record.events->events;
+  for (std::size_t i = grant.taken_by->index; i < events.size() && events[i].sent <= end; ++i) {
+    if (events[i].client == grant.client() && operation_on(grant.lock(), events[i]) == nullptr &&
+        may_change(events[i]))
+      return true;
+  }
+  return false;
+}
+
+/// A design may keep its lock after the work, to prevent a repetition. But none keeps it only when
+/// there was nothing to do: that is a return before the release. Locks with one lease probably
+/// come from the same code, even if their names differ.
+bool has_returned_early(const StoredGrant& grant, const std::vector<StoredGrant>& all,
+                        const Record& record, const HoldsByClient& holds) {
+  return !holds.empty() && !has_worked_under(grant, record, holds) &&
+         std::ranges::any_of(all, [&](const StoredGrant& other) {
+           return other.end == StoredGrant::End::released &&
+                  other.operation->lease == grant.operation->lease &&
+                  has_worked_under(other, record, holds);
+         });
+}
+
 }  // namespace
+
+bool keeps_by_design(const Record& record, const std::string& lock) {
+  if (!record.events) return false;
+  const HoldsByClient holds = reported_holds_in(record);
+  const std::vector<StoredGrant> grants = stored_grants_in(record);
+  return std::ranges::any_of(grants, [&](const StoredGrant& grant) {
+    return without_ids(grant.lock()) == without_ids(lock) &&
+           (grant.end == StoredGrant::End::expired || grant.end == StoredGrant::End::taken_over) &&
+           !has_returned_early(grant, grants, record, holds);
+  });
+}
 
 void learn_releases(const Record& record, ProgramRun& programs) {
   if (!record.events || record.beliefs.empty()) return;
   const HoldsByClient holds = reported_holds_in(record);
-  const std::vector<Tenure> tenures = tenures_in(record);
-  std::map<std::string, Duration> longest;  // of the released tenures of each lock
+  const std::vector<StoredGrant> grants = stored_grants_in(record);
+  std::map<std::string, Duration> longest;  // of the released grants of each lock
   Duration idle{};
-  for (const Tenure& tenure : tenures) {
-    if (tenure.end != Tenure::End::released) continue;
-    Duration& length = longest[without_ids(tenure.lock())];
-    length = std::max(length, tenure.to - tenure.taken_by->sent);
-    for (const IdleTime& time : idle_times_of(tenure, holds))
+  for (const StoredGrant& grant : grants) {
+    if (grant.end != StoredGrant::End::released) continue;
+    Duration& length = longest[without_ids(grant.lock())];
+    length = std::max(length, grant.to - grant.taken_by->sent);
+    for (const IdleTime& time : idle_times_of(grant, holds))
       idle = std::max(idle, time.to - time.from);
   }
-  for (const Tenure& tenure : tenures) {
-    const auto known = longest.find(without_ids(tenure.lock()));
-    if (known == longest.end() || tenure.end == Tenure::End::released) continue;
-    const bool may_be_in_use = tenure.end == Tenure::End::unseen &&
-                               record.ended_at - tenure.taken_by->sent <= 2 * known->second + 1s;
-    if (!may_be_in_use) longest.erase(known);
+  for (const StoredGrant& grant : grants) {
+    const auto known = longest.find(without_ids(grant.lock()));
+    if (known == longest.end() || grant.end == StoredGrant::End::released) continue;
+    const bool may_be_in_use = grant.end == StoredGrant::End::unseen &&
+                               record.ended_at - grant.taken_by->sent <= 2 * known->second + 1s;
+    if (!may_be_in_use && !has_returned_early(grant, grants, record, holds)) longest.erase(known);
   }
   programs.released_locks.clear();
   for (const auto& [lock, length] : longest) {
@@ -302,17 +353,18 @@ void learn_releases(const Record& record, ProgramRun& programs) {
 }
 
 std::optional<LeftLock> find_left_lock(const Record& record, const ProgramRun& programs) {
-  if (record.faults.empty()) return std::nullopt;
   const Duration grace = shortest_left_time + 2 * programs.release_time;
   const HoldsByClient holds = reported_holds_in(record);
-  const std::vector<Tenure> tenures = tenures_in(record);
-  for (const Tenure& tenure : tenures) {
-    if (std::ranges::count(programs.released_locks, without_ids(tenure.lock())) == 0) continue;
-    for (const IdleTime& idle : idle_times_of(tenure, holds)) {
-      const bool is_late_release = tenure.end == Tenure::End::released && !idle.ends_with_hold;
+  const std::vector<StoredGrant> grants = stored_grants_in(record);
+  for (const StoredGrant& grant : grants) {
+    if (std::ranges::count(programs.released_locks, without_ids(grant.lock())) == 0) continue;
+    for (const IdleTime& idle : idle_times_of(grant, holds)) {
+      const bool is_late_release = grant.end == StoredGrant::End::released && !idle.ends_with_hold;
       if (is_late_release || idle.to - idle.from < grace) continue;
-      std::optional<LeftLock> left = IdleTimeCheck(record, tenure, idle, grace).result();
-      if (left && is_on_most_stores(*left, tenures, grace)) return left;
+      std::optional<LeftLock> left = IdleTimeCheck(record, grant, idle, grace).result();
+      if (left && is_on_most_stores(*left, grants, grace) &&
+          (!record.faults.empty() || has_returned_early(grant, grants, record, holds)))
+        return left;
     }
   }
   return std::nullopt;

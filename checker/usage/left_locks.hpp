@@ -30,6 +30,9 @@ struct LeftLock {
 /// Sets ProgramRun::released_locks and ProgramRun::release_time from a run without faults.
 void learn_releases(const Record& record, ProgramRun& programs);
 
+/// Whether this run without faults leaves the lock to expire, and not just by an early return.
+bool keeps_by_design(const Record& record, const std::string& lock);
+
 /// The first of ProgramRun::released_locks that a client left behind, although it could reach the
 /// store and knew that it had the lock. The record must have events.
 std::optional<LeftLock> find_left_lock(const Record& record, const ProgramRun& programs);

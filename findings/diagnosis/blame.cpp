@@ -223,6 +223,11 @@ std::string Blame::cause(const Reason& reason) const {
   if (named.empty()) {
     const bool says_so = alone.find("without any fault") != std::string::npos;
     if (needs_no_fault()) return alone + (says_so ? "" : " This happens without any fault.");
+    const bool mixes_versions =
+        std::ranges::count(outcome_.record.faults, name_of(FaultKindId::upgrade),
+                           &FaultSpan::kind) > 0;
+    if (mixes_versions && run_without_faults() != nullptr)
+      return alone + " This happens during an upgrade, and not without one.";
     return run_without_faults() == nullptr
                ? alone
                : alone + " This does not happen without the injected faults.";

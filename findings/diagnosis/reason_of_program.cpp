@@ -198,7 +198,7 @@ Reason overlap_of_programs(const FailedRun& run, Reason reason) {
   const Record& record = run.record();
   LockHistory history = history_of_holds(run).value();
   Cause cause = cause_of_two_holders(run, history, reason);
-  depart_in_overlap(run, reason, history, cause);
+  add_deviation_in_overlap(run, reason, history, cause);
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
   } else if (misreads_release(run, history, reason) || misreads_takeover(history, reason) ||
@@ -210,8 +210,8 @@ Reason overlap_of_programs(const FailedRun& run, Reason reason) {
   } else if (reason.title.empty() && !reason.assumption) {
     state_observation(history, record, reason);
   }
-  if (cause.anomaly == Anomaly::unknown && !cause.departure.empty())
-    reason.clause += ". " + sentence_case(cause.departure);
+  if (cause.anomaly == Anomaly::unknown && !cause.deviation.empty())
+    reason.clause += ". " + sentence_case(cause.deviation);
   if (add_messages(run, reason)) return reason;
   // Nobody has asked anybody, which suggests that the lock is not meant to be exclusive.
   const bool may_be_undeclared = run.blame.needs_no_fault() && record.service.empty() &&
@@ -243,8 +243,8 @@ bool has_gone_silent(const FailedRun& run, const Event& last) {
 
 void add_waiting_history(const FailedRun& run, const Event& last, Cause& cause, Reason& reason) {
   LockHistory history = history_of_waiting(run, last);
-  depart_in_wait(run, last, history, cause);
-  const std::string& seen = cause.departure.empty() ? history.observation : cause.departure;
+  add_deviation_in_wait(run, last, history, cause);
+  const std::string& seen = cause.deviation.empty() ? history.observation : cause.deviation;
   if (cause.anomaly != Anomaly::unknown) {
     put_into_words(cause, reason);
   } else if (reason.title == unknown_title && !seen.empty()) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checker/usage/peers.hpp"
+#include "checker/usage/self_waits.hpp"
 #include "core/fault_kinds.hpp"
 #include "findings/diagnosis/cause/datagram_cause.hpp"
 #include "findings/diagnosis/reason.hpp"
@@ -325,6 +326,12 @@ void blame_local_time(const Outcome& outcome, const Failure& failure, Reason& re
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
   if (failure.property == "no-left-lock") return left_lock_reason(outcome, failure);
+  if (failure.verdict != nullptr && is_self_wait(outcome.record, *failure.verdict)) {
+    return {.clause = failure.verdict->explanation + ", because the lock is not reentrant",
+            .title = "Holder waits for its own lock",
+            .fix_kind = FixKind::none,
+            .mechanism = "not-reentrant"};
+  }
   Reason reason = recorded_reason(outcome, failure);
   const auto refine = uses_real_programs(outcome.scenario) ? program_reason : plugin_reason;
   reason = datagram_reason(outcome, failure, refine(outcome, failure, std::move(reason)));

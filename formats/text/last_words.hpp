@@ -10,7 +10,9 @@ namespace lockstep {
 /// Whether the line is unindented and mentions an error. Python and Java print such a line last. Go
 /// and Node.js print it before the stack trace: "panic: ...", "TypeError: ...".
 inline bool names_an_error(std::string_view line) {
-  if (line.empty() || line.front() == ' ' || line.front() == '\t') return false;
+  // Some loggers indent all their lines.
+  if (line.empty() || line.front() == ' ' || line.front() == '\t')
+    return line.find("[ERROR]") != std::string_view::npos;
   std::string small(line);
   std::ranges::transform(small, small.begin(), [](char c) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;

@@ -161,6 +161,8 @@ class Round {
       result.symptom.reset();
       result.stall = stall_without_faults;
     }
+    if (result.symptom && keeps_lock_without_faults(made.outcome, *result.symptom, run))
+      result.symptom.reset();
     // A bug of the first round was reported before the check that its run repeats.
     if (result.symptom && !is_first_ && options_.on_bug) report_fresh_bug(trial, made, index);
   }

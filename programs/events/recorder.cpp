@@ -55,6 +55,7 @@ class EventRecorder::Link final : public protocols::EventSink {
 
   bool has_client_tap = false;
   bool has_server_tap = false;
+  bool has_reported_replies = false;  // see EventRecorder::server_sends
 
   std::string client_sends(std::string_view bytes, ThreadId thread) {
     sender_ = thread;
@@ -124,7 +125,7 @@ class EventRecorder::Link final : public protocols::EventSink {
   }
 
   void client_receives(std::string_view bytes) {
-    if (!has_server_tap) server_sends(bytes, {});
+    if (!has_server_tap && !has_reported_replies) server_sends(bytes, {});
     if (bytes.empty()) conversation_.end();
     answered_ += bytes.size();
     deliver_replies();
@@ -347,6 +348,14 @@ std::unique_ptr<programs::Tap> EventRecorder::tap(Env& env, const programs::Conn
   if (!link) link = std::make_shared<Link>(*this, client, server);
   if (!end.is_server) unaccepted_[key] = link;
   return std::make_unique<EndTap>(*this, std::move(link), end.is_server);
+}
+
+void EventRecorder::server_sends(NodeId client, NodeId server, Ports ports,
+                                 std::string_view bytes) {
+  const auto link = unaccepted_.find({client, server, ports.to, ports.from});
+  if (is_finished_ || link == unaccepted_.end()) return;
+  link->second->has_reported_replies = true;
+  link->second->server_sends(bytes, {});
 }
 
 Event& EventRecorder::store(Event event, const std::string& client, WorldTime now) {

@@ -41,6 +41,8 @@ class EventRecorder {
 
   /// This object must outlive the tap.
   std::unique_ptr<programs::Tap> tap(Env& env, const programs::ConnectionEnd& end);
+  /// A simulated server has no tap, so this reports what it sends, at the moment of sending.
+  void server_sends(NodeId client, NodeId server, Ports ports, std::string_view bytes);
   /// Adds a call on a file, or a line of output.
   void add(Env& env, Event event);
 

@@ -4,7 +4,7 @@
 
 #include "backends/redis/client_bytes.hpp"
 #include "backends/redis/server.hpp"
-#include "sim/world.hpp"
+#include "sim/interceptor.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -17,7 +17,29 @@ struct RedisConnection final : programs::Codec {
   redis::ClientBytes client;
 };
 
+class RedisReplyWatch final : public sim::Interceptor {
+ public:
+  explicit RedisReplyWatch(events::EventRecorder& recorder) : recorder_(recorder) {}
+
+  Action on_send(sim::Channel& channel, int side, sim::SegmentKind kind,
+                 const Frame& frame) override {
+    if (side == 0 || kind != sim::SegmentKind::data) return {};
+    if (const std::string bytes = redis::ClientBytes().bytes_of(frame); !bytes.empty())
+      recorder_.server_sends(channel.node(0).id(), channel.node(1).id(), channel.ports(), bytes);
+    return {};
+  }
+
+ private:
+  events::EventRecorder& recorder_;
+};
+
 }  // namespace
+
+void report_redis_replies(sim::World& world, events::EventRecorder& recorder) {
+  // It comes first, because a fault may drop the reply.
+  world.interceptors().insert(world.interceptors().begin(),
+                              std::make_shared<RedisReplyWatch>(recorder));
+}
 
 Task<void> serve_simulated_redis(Env& env) {
   ServerOptions options;

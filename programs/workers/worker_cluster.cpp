@@ -123,6 +123,11 @@ void WorkerCluster::arrive(Host host) {
   for (const Place& place : host_->clients) programs_.add_host({place.name, place.node});
 }
 
+void WorkerCluster::attach(Env& env) {
+  if (std::exchange(world_, &static_cast<sim::Node&>(env).world()) == nullptr)
+    report_redis_replies(*world_, events_);
+}
+
 decltype(programs::Host::codec) WorkerCluster::server_codec(bool is_simulated) {
   if (!is_simulated) return {};
   return [this](Env& client) { return make_redis_codec(programs_, client); };

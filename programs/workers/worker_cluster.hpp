@@ -88,7 +88,7 @@ class WorkerCluster : public Guests {
   WorldTime last_holds_line() const { return last_holds_line_; }
   bool has_running_client() const { return !unfinished_clients().empty(); }
   bool has_protocol_holds() const { return kinds_seen_.contains(ProtocolMessage::Kind::holds); }
-  void attach(Env& env) { world_ = &static_cast<sim::Node&>(env).world(); }
+  void attach(Env& env);
   sim::World& world() const { return *world_; }
   WorldTime now() const;
   bool has_world() const { return world_ != nullptr; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checker/usage/self_waits.hpp"
 #include "programs/workers/interrupted_holds.hpp"
 #include "sim/world.hpp"
 
@@ -25,7 +26,7 @@ void WorkerSession::apply(const ProtocolMessage& message, int pid) {
   switch (message.kind) {
     case Kind::wants:
       wanted_[{message.lock, message.holder}] = now();
-      begin("acquire", message.lock, nullptr);
+      begin("acquire", message.lock, nullptr, has_lock_itself(message) ? asked_by_holder : "");
       host_.reached(env_, "acquiring");
       break;
     case Kind::holds: on_holds(message); break;
@@ -60,6 +61,13 @@ void WorkerSession::on_holds(const ProtocolMessage& message) {
   if (has_other_mode) return begin_hold(message, until, held->owner);
   ++held->depth;
   if (awaited("acquire", message.lock) != nullptr) finish(OpType::ok);
+}
+
+/// Without a name, the hold may be that of another thread or task.
+bool WorkerSession::has_lock_itself(const ProtocolMessage& message) {
+  const Hold* const hold = message.holder.empty() ? nullptr : find_hold(message, message.holder);
+  return hold != nullptr && !hold->until && !hold->is_shared &&
+         host_.record.beliefs.at(hold->section - 1).permits == 0;
 }
 
 void WorkerSession::end_interrupted_hold(const ProtocolMessage& message) {
@@ -209,7 +217,8 @@ void WorkerSession::end_request(const ResourceRequest& request, const ResourceAn
   host_.reached(env_, request.write ? "wrote" : "read");
 }
 
-Op& WorkerSession::begin(std::string f, const std::string& key, const Hold* hold) {
+Op& WorkerSession::begin(std::string f, const std::string& key, const Hold* hold,
+                         std::string_view remark) {
   confirm_release();
   if (pending_) finish(OpType::info, "it said no more of it");
   Op op;
@@ -217,6 +226,7 @@ Op& WorkerSession::begin(std::string f, const std::string& key, const Hold* hold
   op.type = OpType::invoke;
   op.f = std::move(f);
   op.key = key;
+  op.error = remark;
   if (hold != nullptr) op.owner = hold->owner;
   if (hold != nullptr) op.token = hold->token;
   host_.pen.write(op);

@@ -79,6 +79,7 @@ class WorkerSession {
 
   void on_holds(const ProtocolMessage& message);
   /// A program that has caught an exception may never print `releases` for that hold.
+  bool has_lock_itself(const ProtocolMessage& message);
   void end_interrupted_hold(const ProtocolMessage& message);
   void on_releases(const ProtocolMessage& message);
   void on_released(const ProtocolMessage& message);
@@ -93,7 +94,7 @@ class WorkerSession {
   void forget(const Hold& hold);
   WorldTime now() const;
 
-  Op& begin(std::string f, const std::string& key, const Hold* hold);
+  Op& begin(std::string f, const std::string& key, const Hold* hold, std::string_view remark = {});
   std::int64_t finish(OpType type, std::string error = {});
   void finish_if_about(const std::string& lock, OpType type);
   void confirm_release();

@@ -95,7 +95,7 @@ struct Cause {
   std::vector<StoryStep> steps{};  // what no event shows, such as an expiry
   bool has_specific_fix = true;
   std::map<const Unit*, std::string> labels{};  // that replace those of label_of
-  std::string departure{};  // the clause for the first deviation, with which the cause starts
+  std::string deviation{};  // the clause for the first deviation, with which the cause starts
   const Event* acquire = nullptr;  // that keeps a lock stuck
 };
 

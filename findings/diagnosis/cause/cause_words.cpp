@@ -163,7 +163,9 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::holder_died, "holder-died", "{holder} left {lock} behind without an expiry", "",
      Assumption::left_behind_ends},
     {Mechanism::died_in_turn, "holder-died", "nothing removed what {holder} had left behind",
-     "Give the lock an expiry, in the same request that takes it.", Assumption::left_behind_ends},
+     "Give the lock an expiry, in the same request that takes it. If the store does not delete an "
+     "expired lock, let waiters take it over.",
+     Assumption::left_behind_ends},
     {Mechanism::unanswered_create, "unanswered-create",
      "{holder} never used or deleted what it had written, which blocks the lock",
      "Choose a unique owner value before the request. After a lost reply, look for that value, and "
@@ -351,8 +353,8 @@ void put_into_words(const Cause& cause, Reason& reason) {
     const std::string second = reason.clause.empty() ? "" : ". " + sentence_case(reason.clause);
     reason.clause = fmt::format("{}: {}{}", what.title, filled(what.sentence, cause), second);
   }
-  if (!cause.departure.empty())
-    reason.clause = cause.departure + ". " + sentence_case(reason.clause);
+  if (!cause.deviation.empty())
+    reason.clause = cause.deviation + ". " + sentence_case(reason.clause);
   const FixRow* const row = fix_row_for(cause);
   constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::expired_before_work,
                                        Mechanism::taken_over, Mechanism::disconnected,

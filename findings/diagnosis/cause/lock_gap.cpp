@@ -184,6 +184,8 @@ class GapFinder {
     const std::optional<std::size_t> session = session_behind(*one.acquire, log_);
     if (session && session == session_behind(*other.acquire, log_) &&
         one.operation->scope == LockOperation::Scope::session) {
+      if (one.acquire->connection != other.acquire->connection)
+        cause_.deviation = "the pooler " + one.acquire->server + " gave two clients one session";
       found(Mechanism::shared_grant, a, one, std::max(one.acquire, other.acquire, by_index),
             "reentered");
     }

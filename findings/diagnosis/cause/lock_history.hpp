@@ -33,9 +33,10 @@ LockHistory history_of_waiting(const FailedRun& run, const Event& last);
 
 // These two start the cause at the first deviation from healthy turns, and mark it in the history.
 // They replace the mechanism if the deviation settles the failure.
-void depart_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory& history,
-                       Cause& cause);
-void depart_in_wait(const FailedRun& run, const Event& last, LockHistory& history, Cause& cause);
+void add_deviation_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory& history,
+                              Cause& cause);
+void add_deviation_in_wait(const FailedRun& run, const Event& last, LockHistory& history,
+                           Cause& cause);
 /// Puts the first deviation of the turn that sent `request` before the clause, and adds its fix.
 void add_first_deviation(const FailedRun& run, const Event& request, WorldTime until,
                          Reason& reason);

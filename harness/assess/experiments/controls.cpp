@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checker/usage/left_locks.hpp"
 #include "core/scenario.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/data_evidence.hpp"
@@ -26,6 +27,15 @@ Scenario one_at_a_time(const Outcome& failed) {
   if (failed.record.application.requests.empty()) control.clients = 1;
   control.duration *= 2;
   return control;
+}
+
+bool keeps_lock_without_faults(const Outcome& failed, const Symptom& symptom,
+                               const std::function<Outcome(const Scenario&)>& run) {
+  if (symptom.property != "no-left-lock" || failed.record.faults.empty()) return false;
+  const LeftLock left = find_left_lock(failed.record, failed.scenario.programs).value();
+  Scenario control = without_faults(failed.scenario, 1).front();
+  control.duration = std::max<Duration>(control.duration, left.until.time_since_epoch() + 1s);
+  return keeps_by_design(run(control).record, left.lock);
 }
 
 std::optional<InvariantResult> check_that_never_passes(

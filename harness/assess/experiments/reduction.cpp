@@ -105,16 +105,20 @@ void Reduction::isolate_attempt() {
 void Reduction::end_at_failure() {
   const Outcome& outcome = *best_;
   const Verdict* const verdict = violation_of(outcome, symptom_.property);
-  if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property)) return;
+  std::optional<WorldTime> at;
+  if (verdict != nullptr && is_safety_property(verdict->property)) at = verdict->at;
+  if (symptom_.property == program_error_property && !outcome.program_errors.empty())
+    at = outcome.program_errors.front().at;
+  if (!at) return;
   Scenario shorter = scenario_;
   shorter.faults.clear();
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
     const auto span = std::ranges::find(outcome.record.faults, i, &FaultSpan::fault);
-    if (span != outcome.record.faults.end() && span->from <= *verdict->at) {
+    if (span != outcome.record.faults.end() && span->from <= *at) {
       shorter.faults.push_back(scenario_.faults[i]);
     }
   }
-  const Duration needed = *verdict->at - outcome.record.cluster.ready_at + 1s;
+  const Duration needed = *at - outcome.record.cluster.ready_at + 1s;
   shorter.duration =
       std::min<Duration>(shorter.duration, std::chrono::ceil<std::chrono::seconds>(needed));
   if (shorter != scenario_) keep(std::move(shorter));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checker/usage/holders.hpp"
 #include "checker/usage/peers.hpp"
 #include "core/datagram_log.hpp"
 #include "harness/injection/aim.hpp"
@@ -31,6 +32,12 @@ Trial crash_of_first_holder(const Outcome& observed) {
   const std::int64_t skipped = first == holds.end() ? 0 : first - holds.begin();
   const std::int64_t victims =
       first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
+  // In a deployment, the reply to an acquire reaches that step before the hold is reported.
+  if (record.events && record.application.is_deployment && skipped + victims == 1) {
+    const std::vector<PointVisit>& visits = record.events->visits;
+    const auto report = std::ranges::find(visits, PointVisit::Kind::hold, &PointVisit::kind);
+    if (report != visits.end() && reports_holds(record)) crash.when.step = report->point;
+  }
   for (std::int64_t i = 1; i <= victims; ++i) {
     crash.when.occurrence = static_cast<std::uint32_t>(skipped + i);
     probe.scenario.faults.push_back(crash);

@@ -20,6 +20,7 @@ struct PointRule {
   enum class Rank : std::uint8_t {
     main,
     usual,
+    for_holding_clients,  // on request for a cluster whose own members are the holders
     on_request_for_clusters,
     not_for_clusters,
     on_request

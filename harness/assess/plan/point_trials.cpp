@@ -5,6 +5,7 @@
 #include "core/interruptions.hpp"
 #include "core/scenario.hpp"
 #include "harness/injection/aim.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {
@@ -231,9 +232,12 @@ std::vector<Trial> packed(Attempts attempts, const Trial& empty) {
   return trials;
 }
 
-bool is_planned(const PointRule& rule, bool is_cluster, const FaultSelection& selection) {
+bool is_planned(const PointRule& rule, bool is_cluster, bool has_holding_clients,
+                const FaultSelection& selection) {
   const bool is_requested = selection.risks.contains(rule.condition.id);
   switch (rule.rank) {
+    case PointRule::Rank::for_holding_clients:
+      return !is_cluster || is_requested || has_holding_clients;
     case PointRule::Rank::on_request_for_clusters: return !is_cluster || is_requested;
     case PointRule::Rank::not_for_clusters: return !is_cluster;
     case PointRule::Rank::on_request: return !is_cluster && is_requested;
@@ -349,9 +353,11 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
                                              const FaultSelection& selection,
                                              std::uint64_t& skipped) {
   const bool is_cluster = !server_groups_of(seen.scenario).empty();
+  const bool has_holding_clients =
+      is_cluster && profile.has_holds && cluster_facts_of(seen.scenario).has_separate_clients();
   std::vector<std::vector<Trial>> lists;
   for (const PointRule& rule : point_rules()) {
-    if (!is_planned(rule, is_cluster, selection)) continue;
+    if (!is_planned(rule, is_cluster, has_holding_clients, selection)) continue;
     const Trial empty = trial_without_attempts(seen, profile, rule);
     PointRule used = rule;
     used.condition = empty.conditions.front();
@@ -370,7 +376,7 @@ std::vector<Trial> lock_trials(const std::map<std::string, LockEvidence>& locks,
                                const FaultSelection& selection) {
   std::vector<Trial> trials;
   for (PointRule rule : point_rules()) {
-    if (!is_planned(rule, false, selection)) continue;
+    if (!is_planned(rule, false, true, selection)) continue;
     Trial empty = trial_without_attempts(seen, profile, rule);
     empty.seeks_new_points = false;
     rule.condition = empty.conditions.front();

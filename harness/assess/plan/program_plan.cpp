@@ -24,6 +24,7 @@
 #include "harness/assess/plan/rival_loads.hpp"
 #include "harness/assess/plan/role_trials.hpp"
 #include "harness/assess/plan/timer_races.hpp"
+#include "harness/assess/plan/timing_trials.hpp"
 #include "harness/assess/plan/turns.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
@@ -163,6 +164,8 @@ class ProgramPlan final : public Plan {
     if (profile_.type.tolerated_delay == 0s) {
       profile_ = profile_of(outcome, profile_.type);
       profile_.type.tolerated_delay = tolerated_delay_of(profile_);
+      // A crash may come before the first request that sets the lease.
+      if (profile_.shortest_lease > 0s) profile_.type.may_outlive_holder = false;
       inferred_ = outcome.record.application.inferred;
     }
     Observation& seen = observations_.emplace_back(
@@ -242,6 +245,9 @@ class ProgramPlan final : public Plan {
       names.emplace_back("a stuck lock, and a second run of the job (turns=once)");
     if (observed_ && has_peers(observed_->record) && profile_.lock_stores.empty())
       names.emplace_back("a peer that starves because all its attempts are refused");
+    if (stage_ >= Stage::faults && profile_.has_holds && profile_.type.is_program &&
+        !profile_.lock_stores.empty() && observed_->scenario.programs.released_locks.empty())
+      names.emplace_back("a lease that a live client leaves behind");
     if (storms_ && !storms_->left_out().empty()) names.push_back(storms_->left_out());
     if (!rivals_.empty()) names.emplace_back("faults while loads with unrelated data are busy too");
     constexpr int most_named_keys = 3;
@@ -396,28 +402,6 @@ class ProgramPlan final : public Plan {
     }
   }
 
-  /// Further runs without faults. Each shard needs the rounds, which show whether views change.
-  std::vector<Trial> other_timings() const {
-    std::vector<Trial> trials;
-    if (is_cluster_ || !runs_deployment(observed_->scenario)) return trials;
-    const TestEvidence seen = evidence_of(observed_->record);
-    if (seen.has_invariants && (!seen.loads.empty() || !seen.has_changed_checked_data)) {
-      trials.push_back({.scenario = observed_->scenario,
-                        .conditions = {conditions::checked_rounds},
-                        .is_probe = !seen.has_changed_checked_data,
-                        .is_optional = true});
-      trials.back().scenario.programs.traffic = TrafficPattern::rounds;
-    }
-    // The stalls of one hold must not add up to a lease.
-    if (has_pooled_sessions_ && profile_.type.tolerated_delay >= 500ms) {
-      trials.push_back({.scenario = observed_->scenario,
-                        .conditions = {conditions::thread_switches},
-                        .is_optional = true});
-      trials.back().scenario.programs.preempts = true;
-    }
-    return trials;
-  }
-
   Trial lease_probe() const {
     Trial probe = crash_of_first_holder(*observed_);
     if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
@@ -439,29 +423,6 @@ class ProgramPlan final : public Plan {
       profile_.type.tolerated_delay = tolerated_delay_of(profile_);
   }
 
-  /// Slow commits and slow links widen the races inside a server, where there is no point.
-  std::vector<Trial> slow_runs(const Scenario& base) const {
-    std::vector<Trial> trials;
-    if (is_cluster_ || profile_.stores.empty()) return trials;
-    const auto add = [&](const Condition& condition, Fault fault, Duration amount) {
-      fault.amount = Duration(std::chrono::ceil<std::chrono::milliseconds>(amount)).count();
-      const std::vector<LoadRequest>& requests = observed_->record.application.requests;
-      fault.when.at = requests.empty() ? profile_.first_request : requests.front().sent - 1ns;
-      trials.push_back({.scenario = base, .conditions = {condition}});
-      trials.back().scenario.faults = {std::move(fault)};
-    };
-    const Duration tolerated = profile_.type.tolerated_delay;
-    if (!profile_.type.durable_servers.empty()) {
-      add(conditions::slow_commits, aim::fault_of("slow-disk", profile_.type.durable_servers),
-          tolerated / 4);
-    }
-    for (const std::string& store :
-         std::span(profile_.stores).first(std::min<std::size_t>(profile_.stores.size(), 2))) {
-      add(conditions::message_delay, aim::fault_of("message-delay", {store}), tolerated / 40);
-    }
-    return trials;
-  }
-
   void add_learned_settings(Scenario& scenario) const {
     // The setting scales the time that the checker waits before it reports a deadlock.
     const Duration lease = profile_.type.lease;
@@ -481,12 +442,19 @@ class ProgramPlan final : public Plan {
     const ClusterTrials of_cluster(*observed_, profile_, selection_);
     std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
     std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
-    lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
+    // A quick test ends at its first bug, and a worker's own matters more than one of its servers.
+    if (is_cluster_ && profile_.reports_holds &&
+        cluster_facts_of(options_.base).has_separate_clients())
+      std::rotate(lists.begin(), lists.begin() + 2, lists.begin() + 4);
+    lists.insert(lists.begin() + 2,
+                 is_cluster_ ? std::vector<Trial>() : slow_runs(*observed_, profile_));
     lists.push_back(role_trials());
     lists.push_back(replica_trials(*observed_, profile_));
     lists.push_back(protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_),
                                     selection_, profile_.type.tolerated_delay));
-    std::vector<Trial> trials = other_timings();
+    std::vector<Trial> trials = is_cluster_
+                                    ? std::vector<Trial>()
+                                    : other_timings(*observed_, profile_, has_pooled_sessions_);
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
       // Only what collisions reveal is new: other requests, and not the same ones in another order.

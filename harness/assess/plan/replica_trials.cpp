@@ -22,6 +22,14 @@ Trial in_different_zones(const Outcome& observed, const std::vector<std::string>
   return trial;
 }
 
+/// Most conflicts between versions need no restart, and this run is much shorter than a roll.
+Trial with_mixed_versions(const Outcome& observed, const std::vector<std::string>& replicas) {
+  Trial trial{
+      .scenario = observed.scenario, .conditions = {conditions::upgrade}, .reports_risks = false};
+  trial.scenario.faults.push_back(aim::fault_of("upgrade", {replicas.front()}));
+  return trial;
+}
+
 /// One replica after the other gets the new version, and then the previous one again. Each mix
 /// lasts for a few holds, even if the replica that was stopped has left its lock behind.
 Trial rolling_upgrade(const Outcome& observed, const Profile& profile,
@@ -54,12 +62,14 @@ std::vector<Trial> replica_trials(const Outcome& observed, const Profile& profil
   std::vector<Trial> trials;
   if (!profile.type.is_program) return trials;
   std::vector<std::string> replicas = node_names(observed.scenario).clients;
-  if (replicas.size() >= replica_zones.size())
+  const bool has_own_zone = observed.scenario.programs.environment.contains("TZ");
+  if (replicas.size() >= replica_zones.size() && !has_own_zone)
     trials.push_back(in_different_zones(observed, replicas));
   if (observed.scenario.programs.previous_command.empty()) return trials;
   std::erase_if(replicas, [group = group_of_node(replicas.front())](const std::string& node) {
     return group_of_node(node) != group;
   });
+  if (replicas.size() > 1) trials.push_back(with_mixed_versions(observed, replicas));
   trials.push_back(rolling_upgrade(observed, profile, replicas));
   return trials;
 }

@@ -4,6 +4,7 @@
 
 #include "checker/damage.hpp"
 #include "checker/usage/foreign_release.hpp"
+#include "checker/usage/self_waits.hpp"
 #include "checker/violation.hpp"
 #include "core/fault_kinds.hpp"
 #include "core/scenario.hpp"
@@ -149,8 +150,9 @@ class Classifier {
       // The time limit of a built-in lock allows for only a few faults, such as one dead waiter.
       if (!type_.is_program && trial_.is_storm() && !needs_plug_in(outcome_.scenario))
         return nullptr;
-      return verdict->breach.kind != BreachKind::starvation && awaits_expiry(record_) ? nullptr
-                                                                                      : verdict;
+      const bool needs_expiry =
+          verdict->breach.kind != BreachKind::starvation && !is_self_wait(record_, *verdict);
+      return needs_expiry && awaits_expiry(record_) ? nullptr : verdict;
     }
     return verdict->claimed || (type_.is_program && rule.property == "token-order") ? verdict
                                                                                     : nullptr;

@@ -122,6 +122,9 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
     return;
   }
   const Condition& main = trial.conditions.front();
+  if (main.id == FaultId::upgrade && !result.symptom && outcome.scenario.clients > 1 &&
+      !have_both_versions_worked(outcome.record))
+    return;
   // A model's failover is the same condition, but it has no recipes.
   const bool should_overlap =
       main.covers(conditions::overlapping_faults) && trial.conditions.back().recipe != nullptr;
@@ -168,8 +171,8 @@ SeenLocks locks_of_run(const Outcome& outcome, const std::optional<Symptom>& sym
   return seen;
 }
 
-/// Faults of one sort usually show the same bug. Combinations have the sort of a hold-up.
-enum class FaultSort : std::uint8_t { hold_up, death, failed_call, server, clock, upgrade };
+/// Faults of one sort usually show the same bug. Combinations have the sort of a delay.
+enum class FaultSort : std::uint8_t { delay, death, failed_call, server, clock, upgrade };
 
 FaultSort sort_of(const Condition& condition) {
   const FaultType& type = fault_type(condition.id);
@@ -178,7 +181,7 @@ FaultSort sort_of(const Condition& condition) {
   if (type.hits_client && ends_process(type.kinds.front())) return FaultSort::death;
   if (type.precondition == Precondition::call_met_it || type.stress == Stress::failed_call)
     return FaultSort::failed_call;
-  return type.stress == Stress::none || type.stress == Stress::delay ? FaultSort::hold_up
+  return type.stress == Stress::none || type.stress == Stress::delay ? FaultSort::delay
                                                                      : FaultSort::server;
 }
 

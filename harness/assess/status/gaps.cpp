@@ -181,6 +181,10 @@ class EvidenceRules {
                  fmt::format("Make the program reach this point more often, or add --duration: {}.",
                              *open_point_)};
     }
+    if (!missed_.empty() && missed_.front().id == FaultId::upgrade) {
+      return Gap{GapKind::no_rival, "the two versions never competed during the upgrade",
+                 "Check that the command of `previous` starts, and that it uses the same service."};
+    }
     // A model's settings may leave a fault no moment.
     if (!missed_.empty() && !scope_.is_program) return std::nullopt;
     return Gap{

@@ -182,6 +182,31 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
   return met;
 }
 
+bool have_both_versions_worked(const Record& record) {
+  const auto is_previous = [&](const std::string& node, WorldTime at) {
+    return std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
+      return fault.kind == FaultKindId::upgrade && fault.targets.front() == node &&
+             fault.from <= at && at < fault.to;
+    });
+  };
+  std::set<bool> versions;
+  const auto note = [&](const std::string& node, WorldTime at) {
+    if (std::ranges::any_of(record.processes, [&](const std::string& other) {
+          return is_previous(other, at) != is_previous(node, at);
+        }))
+      versions.insert(is_previous(node, at));
+  };
+  for (const Belief& hold : record.beliefs)
+    note(record.processes.at(static_cast<std::size_t>(hold.process)), hold.from);
+  if (!record.events) return versions.size() == 2;
+  for (const Event& event : record.events->events) {
+    if (record.events->is_from_application(event) && event.protocol != Protocol::output &&
+        !is_preamble(event) && !data_of(event).empty())
+      note(event.client, event.sent);
+  }
+  return versions.size() == 2;
+}
+
 bool had_rival_attempt(const Record& record) {
   if (!record.events || !reports_holds(record)) return false;
   const Waits waits(*record.events, learn_lock_uses(record, *record.events));

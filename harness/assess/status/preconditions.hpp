@@ -14,6 +14,9 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run);
 /// Whether a call met a fault that makes calls fail. It is true for any other fault.
 bool was_met_by_call(const FaultSpan& fault, const Record& record);
 
+/// Whether the replicas of both versions used the store or the lock while the versions were mixed.
+bool have_both_versions_worked(const Record& record);
+
 /// Whether one client asked for a lock that another one has reported.
 bool had_rival_attempt(const Record& record);
 

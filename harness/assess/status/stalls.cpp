@@ -4,6 +4,8 @@
 #include <map>
 #include <ranges>
 
+#include "checker/usage/self_waits.hpp"
+#include "checker/usage/stored_grants.hpp"
 #include "checker/usage/waits.hpp"
 #include "checker/violation.hpp"
 #include "core/events.hpp"
@@ -29,7 +31,8 @@ bool has_unproven_stall(const Outcome& outcome) {
 
 bool may_be_finished_work(const Outcome& outcome, const Verdict& violation) {
   return outcome.record.faults.empty() && !outcome.scenario.programs.attempts.empty() &&
-         is_about_waiters(outcome, violation) && violation.breach.kind != BreachKind::wait_cycle;
+         is_about_waiters(outcome, violation) && violation.breach.kind != BreachKind::wait_cycle &&
+         !has_failed_to_release(outcome.record) && !is_self_wait(outcome.record, violation);
 }
 
 bool waits_for_lost_data(const Record& record, const FaultSpan& restart) {

@@ -1,4 +1,4 @@
-// A cause starts where a hold first departs from the healthy ones, and a fix needs a control.
+// A cause starts where a hold first deviates from the healthy ones, and a fix needs a control.
 #include <gmock/gmock.h>
 
 #include "findings/diagnosis/diagnosis.hpp"

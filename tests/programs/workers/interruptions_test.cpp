@@ -194,6 +194,73 @@ except TimeoutError:
   EXPECT_FALSE(find_left_lock(outcome.record, scenario.programs));
 }
 
+TEST_F(InterruptedProgram, AScriptWhoseReplyIsHeldBackTakesEffectBeforeLaterCommands) {
+  lines_of(race(timer_race::reply_after), R"(
+def rival():
+    time.sleep(1)
+    call(connect(), "SET job rival NX")
+    time.sleep(2)
+acquire("job")
+wire = connect()
+say("holds")
+wire.sendall(b"EVAL \"return redis.call('del', KEYS[1])\" 1 job\r\n")
+rival()
+wire.recv(99)
+)");
+  const std::deque<Event>& events = outcome.record.events->events;
+  const auto script = std::ranges::find(events, "EVAL", &Event::name);
+  ASSERT_NE(script, events.end());
+  EXPECT_LT(script->replied - script->sent, 10ms);
+  EXPECT_GE(script->answered - script->sent, 1s);
+  EXPECT_TRUE(script->is_observed);
+}
+
+TEST_F(InterruptedProgram, AHolderThatWaitsForItsOwnLockIsStuck) {
+  scenario.clients = 1;
+  scenario.programs.services = {"redis"};
+  const auto after_waiting =
+      [&](const std::string& holder, const std::string& seconds) {
+        return result(run_python(R"(
+def line(event, holder):
+    os.write(1, b'{"%s": "job", "holder": "%s"}\n' % (event, holder))
+line(b"holds", b"outer")
+line(b"wants", b")" + holder + R"(")
+time.sleep()" + seconds + R"()
+line(b"failed", b")" + holder + R"(")
+line(b"releases", b"outer")
+)"),
+                      "deadlock-freedom");
+      };
+  EXPECT_EQ(after_waiting("outer", "0.5"), name_of(CheckResult::fail));
+  EXPECT_NE(after_waiting("outer", "0.001"), name_of(CheckResult::fail));
+  EXPECT_NE(after_waiting("other", "0.5"), name_of(CheckResult::fail));
+}
+
+TEST_F(InterruptedProgram, AnEarlyReturnLeavesALockBehindButKeepingItAfterTheWorkIsADesign) {
+  scenario.clients = 1;
+  scenario.programs.services = {"redis"};
+  scenario.programs.released_locks = {"job"};
+  const auto if_kept_when = [&](const std::string& condition) {
+    outcome = run_python(R"(
+for works in (True, False, True):
+    acquire("job", "PX", 2000)
+    say("holds")
+    if works:
+        redis("INCR", "done")
+    say("releases")
+    if not ()" + condition +
+                         R"():
+        redis("DEL", "job")
+    time.sleep(2.5)
+)");
+    return result(outcome, "no-left-lock");
+  };
+  EXPECT_EQ(if_kept_when("not works"), name_of(CheckResult::fail));
+  EXPECT_FALSE(keeps_by_design(outcome.record, "job"));
+  EXPECT_EQ(if_kept_when("works"), name_of(CheckResult::pass));
+  EXPECT_TRUE(keeps_by_design(outcome.record, "job"));
+}
+
 TEST_F(InterruptedProgram, OnlyALockThatEveryHoldReleasesIsChecked) {
   scenario.programs.services = {"redis"};
   scenario.clients = 1;

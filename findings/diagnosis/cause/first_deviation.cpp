@@ -1,4 +1,4 @@
-// Starts the explanation of a lock's failure where a turn first departs from the healthy ones.
+// Starts the explanation of a lock's failure where a turn first deviates from the healthy ones.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 namespace lockstep {
 namespace {
 
-using Departed = Deviation::Kind;
+using Deviated = Deviation::Kind;
 
 /// A script's hash says nothing.
 std::string unsent_name(const Event& usual, const std::string& name) {
@@ -31,36 +31,36 @@ std::pair<std::string, std::string> words_for(const Deviation& one, const EventL
                                 ? "failed with " + request.result.code
                                 : "returned " + shortened(request.result.text, 40);
   switch (one.kind) {
-    case Departed::reply:
+    case Deviated::reply:
       return {fmt::format("{} {}{}", subject, reply,
                           one.usual == nullptr ? "" : ", whereas it normally takes effect"),
               request.answered == never ? "no reply" : "fails"};
-    case Departed::lost_reply:
+    case Deviated::lost_reply:
       return {fmt::format("{} took effect, but {}{}", subject, reply,
                           one.other == nullptr ? "" : ". Its own write then refused its retry"),
               request.answered == never ? "reply lost" : "took effect"};
-    case Departed::session:
+    case Deviated::session:
       return {
           fmt::format("{} {}, because {} on another connection than the acquire", subject, reply,
                       request.connection == one.earlier->connection
                           ? "the pooler " + request.server + " sent it"
                           : "it was sent"),
           "other session"};
-    case Departed::process:
+    case Deviated::process:
       return {subject + " came from another process than the acquire", "other process"};
-    case Departed::missing_request:
+    case Deviated::missing_request:
       return {fmt::format("{} never sent the {} that normally follows its {}", request.client,
                           unsent_name(*one.usual, one.usual->name), name(&request)),
               ""};
-    case Departed::missing_condition:
+    case Deviated::missing_condition:
       return {fmt::format("{} had no condition, so it replaced what {} had written since its {}",
                           subject, one.other->client, name(one.earlier)),
               "no condition"};
-    case Departed::intrusion:
+    case Deviated::intrusion:
       return {fmt::format("{} had been granted the lock, but {}'s {} came before its next request",
                           request.client, one.other->client, one.other->name),
               "too late"};
-    case Departed::early_release: break;
+    case Deviated::early_release: break;
   }
   if (one.other == nullptr) return {subject + " came during its hold", "still in use"};
   return {fmt::format("{} came before its {}, whereas it comes last in healthy holds", subject,
@@ -83,7 +83,7 @@ StoryStep unsent_step(const Deviation& one) {
 void present(const Deviation& one, Mechanism mechanism, const FailedRun& run, LockHistory& history,
              Cause& cause) {
   const auto [clause, mark] = words_for(one, run.log());
-  if (one.kind == Departed::missing_request) history.steps.push_back(unsent_step(one));
+  if (one.kind == Deviated::missing_request) history.steps.push_back(unsent_step(one));
   if (mechanism != Mechanism::none && mechanism != cause.mechanism) {
     cause = {.anomaly = run.failure.incident ? Anomaly::two_holders : Anomaly::starvation,
              .mechanism = mechanism,
@@ -99,12 +99,12 @@ void present(const Deviation& one, Mechanism mechanism, const FailedRun& run, Lo
     std::erase(history.deciding, event);
     history.deciding.insert(history.deciding.begin(), event);
   }
-  cause.departure = clause;
+  cause.deviation = clause;
   if (!mark.empty()) cause.marks[one.request] = mark;
 }
 
 /// A run that lacks the failure is the better example, because this one may be damaged throughout.
-std::vector<Deviation> departures_of(const FailedRun& run, const std::vector<LockTurn>& turns,
+std::vector<Deviation> deviations_in(const FailedRun& run, const std::vector<LockTurn>& turns,
                                      const LockHistory& history, WorldTime until, bool overlap) {
   const std::string lock = history.holds.empty() ? "" : history.holds.front()->lock;
   const Record* const control = run.blame.passing_record();
@@ -125,25 +125,25 @@ bool was_held_up(const FailedRun& run, const Belief& hold, WorldTime until) {
 Mechanism mechanism_in_overlap(const FailedRun& run, const Deviation& one, bool has_expired) {
   const Event& request = *one.request;
   const Belief& hold = *one.turn->hold;
-  if (one.kind == Departed::missing_request)
+  if (one.kind == Deviated::missing_request)
     return has_expired && !was_held_up(run, hold, one.at) ? Mechanism::renewal_stopped
                                                           : Mechanism::none;
   // Reads of an open file are not recorded. The rival may have read it again after a later fault.
-  if (one.kind == Departed::missing_condition) {
+  if (one.kind == Deviated::missing_condition) {
     const bool may_have_read_again = one.earlier->action == Event::Action::open &&
                                      run.blame.suspect_between(one.at, request.sent) != nullptr;
     const ServiceEvent* const end = run.failure.incident->ended;
     const bool had_ended = end != nullptr && end->at < request.sent && end->at > one.at;
     return had_ended || may_have_read_again ? Mechanism::none : Mechanism::not_atomic;
   }
-  if (one.kind == Departed::intrusion && one.leaves_no_grant) return Mechanism::expired_before_work;
-  if (one.kind == Departed::early_release || one.kind == Departed::process) {
+  if (one.kind == Deviated::intrusion && one.leaves_no_grant) return Mechanism::expired_before_work;
+  if (one.kind == Deviated::early_release || one.kind == Deviated::process) {
     const bool ends_grant = request.sent > hold.from && is_change(request) &&
                             hold.to > run.failure.incident->second->from;
     return ends_grant && !has_other_tasks(hold, run.record()) ? Mechanism::own_release
                                                               : Mechanism::none;
   }
-  if (one.kind != Departed::reply) return Mechanism::none;
+  if (one.kind != Deviated::reply) return Mechanism::none;
   if (run.log().failed_disk_calls.contains(request.sent)) return Mechanism::write_failed;
   if (request.sent > hold.from) {
     const bool fails_to_renew = role_of(request) == RequestRole::renew && request.result.is_error();
@@ -155,14 +155,15 @@ Mechanism mechanism_in_overlap(const FailedRun& run, const Deviation& one, bool 
 /// The mechanism by which this deviation leaves the lock taken.
 Mechanism mechanism_in_wait(const Deviation& one, WorldTime until) {
   const Event& request = *one.request;
-  if (one.kind == Departed::session) return Mechanism::release_on_other_connection;
-  if (one.kind == Departed::lost_reply) return Mechanism::unanswered_create;
-  if (one.kind == Departed::missing_request && one.turn->death <= std::min(until, one.at))
+  if (one.kind == Deviated::session) return Mechanism::release_on_other_connection;
+  if (one.kind == Deviated::lost_reply) return Mechanism::unanswered_create;
+  // A crash may come between the end of a hold and its release.
+  if (one.kind == Deviated::missing_request && one.turn->death <= std::min(until, one.at + 100ms))
     return Mechanism::died_in_turn;
-  if (one.kind == Departed::missing_request)
+  if (one.kind == Deviated::missing_request)
     return role_of(*one.usual) == RequestRole::release ? Mechanism::never_released
                                                        : Mechanism::none;
-  if (one.kind != Departed::reply || role_of(request) != RequestRole::release)
+  if (one.kind != Deviated::reply || role_of(request) != RequestRole::release)
     return Mechanism::none;
   // PostgreSQL's in_failed_sql_transaction.
   return request.result.code == "25P02" ? Mechanism::release_in_failed_transaction
@@ -171,8 +172,8 @@ Mechanism mechanism_in_wait(const Deviation& one, WorldTime until) {
 
 }  // namespace
 
-void depart_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory& history,
-                       Cause& cause) {
+void add_deviation_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory& history,
+                              Cause& cause) {
   using enum Mechanism;
   const Incident& incident = *run.failure.incident;
   if (std::ranges::count(std::array{release_after_expiry, skipped_queue, no_majority},
@@ -186,7 +187,7 @@ void depart_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory
   const std::vector turns{turn_of(*incident.first, history.data, run.record()),
                           turn_of(*incident.second, history.data, run.record())};
   const std::vector<Deviation> all =
-      departures_of(run, turns, history, incident.second->from, true);
+      deviations_in(run, turns, history, incident.second->from, true);
   for (const Deviation& one : all) {
     const Mechanism mechanism = mechanism_in_overlap(run, one, has_expired);
     if (mechanism == none) continue;
@@ -195,13 +196,14 @@ void depart_in_overlap(const FailedRun& run, const Reason& recorded, LockHistory
     return;
   }
   const auto first = std::ranges::find_if(all, [](const Deviation& one) {
-    return one.kind == Departed::reply || one.kind == Departed::process;
+    return one.kind == Deviated::reply || one.kind == Deviated::process;
   });
   if (first != all.end() && cause.mechanism == none && !recorded.assumption)
     present(*first, none, run, history, cause);
 }
 
-void depart_in_wait(const FailedRun& run, const Event& last, LockHistory& history, Cause& cause) {
+void add_deviation_in_wait(const FailedRun& run, const Event& last, LockHistory& history,
+                           Cause& cause) {
   const Record& record = run.record();
   const WorldTime until = record.ended_at;
   const std::string holder = cause.acquire == nullptr ? "" : cause.acquire->client;
@@ -212,10 +214,10 @@ void depart_in_wait(const FailedRun& run, const Event& last, LockHistory& histor
   });
   if (kept != record.beliefs.end()) holds.push_back(&*kept);
   const std::vector<LockTurn> turns = last_turns(holds, history.data, record, until);
-  std::vector<Deviation> all = departures_of(run, turns, history, until, false);
+  std::vector<Deviation> all = deviations_in(run, turns, history, until, false);
   // The lock has recovered from what came before its last hold.
   std::erase_if(all, [&](const Deviation& one) {
-    const bool lasts = one.kind == Departed::lost_reply || one.kind == Departed::session;
+    const bool lasts = one.kind == Deviated::lost_reply || one.kind == Deviated::session;
     if (!holder.empty() && !lasts)
       return one.turn->client != holder || one.at < cause.acquire->sent;
     return !lasts && !history.holds.empty() && one.at < history.holds.front()->from;
@@ -227,7 +229,7 @@ void depart_in_wait(const FailedRun& run, const Event& last, LockHistory& histor
   for (const Deviation& one : all) {
     const Mechanism mechanism = mechanism_in_wait(one, until);
     const bool blocks_all =
-        !record.starvation || !holder.empty() || one.kind == Departed::lost_reply;
+        !record.starvation || !holder.empty() || one.kind == Deviated::lost_reply;
     if (is_open && mechanism != Mechanism::none && !one.ends_by_itself && blocks_all)
       return present(one, mechanism, run, history, cause);
   }
@@ -247,14 +249,16 @@ void add_first_deviation(const FailedRun& run, const Event& request, WorldTime u
     if (hold.from <= until && client_name(record, hold.process) == request.client) last = {&hold};
   }
   const std::vector<LockTurn> turns = last_turns(last, history.data, record, until);
-  for (const Deviation& one : departures_of(run, turns, history, until, false)) {
+  for (const Deviation& one : deviations_in(run, turns, history, until, false)) {
     if (one.at < request.sent || one.turn->client != request.client) continue;
+    // An acquire that is refused cannot have left the lock taken.
+    if (one.kind == Deviated::reply && role_of(*one.request) == RequestRole::acquire) continue;
     Cause cause;
     present(one, mechanism_in_wait(one, until), run, history, cause);
     std::ranges::move(history.steps, std::back_inserter(reason.steps));
     Reason named;
     if (cause.mechanism != Mechanism::none) put_into_words(cause, named);
-    reason.clause = cause.departure + ". " + sentence_case(reason.clause);
+    reason.clause = cause.deviation + ". " + sentence_case(reason.clause);
     reason.fix = named.fix;
     return;
   }

@@ -1,4 +1,4 @@
-#include "checker/usage/tenures.hpp"
+#include "checker/usage/stored_grants.hpp"
 
 #include <algorithm>
 #include <map>
@@ -13,11 +13,11 @@ WorldTime time_of_effect(const Event& event) {
   return event.replied == never ? event.sent : event.replied;
 }
 
-class TenureReader {
+class StoredGrantReader {
  public:
-  explicit TenureReader(const Record& record) : record_(record), log_(*record.events) {}
+  explicit StoredGrantReader(const Record& record) : record_(record), log_(*record.events) {}
 
-  std::vector<Tenure> read() {
+  std::vector<StoredGrant> read() {
     std::vector<const Event*> events;
     for (const Event& event : log_.events) {
       if (log_.is_from_application(event) && (!event.locks.empty() || closes_file(event)))
@@ -28,8 +28,8 @@ class TenureReader {
       if (closes_file(*event)) end_session(*event, event->accesses.front().object);
       for (const LockOperation& operation : event->locks) apply(*event, operation);
     }
-    for (const auto& [place, index] : open_) settle(tenures_[index], record_.ended_at);
-    return std::move(tenures_);
+    for (const auto& [place, index] : open_) settle(grants_[index], record_.ended_at);
+    return std::move(grants_);
   }
 
  private:
@@ -41,30 +41,30 @@ class TenureReader {
     return event.protocol == Protocol::file && event.name == "CLOSE" && !event.accesses.empty();
   }
 
-  static void finish(Tenure& tenure, Tenure::End end, WorldTime at) {
-    tenure.end = end;
-    tenure.to = at;
+  static void finish(StoredGrant& grant, StoredGrant::End end, WorldTime at) {
+    grant.end = end;
+    grant.to = at;
   }
 
-  /// Ends the tenure if it has ended by itself before `now`.
-  void settle(Tenure& tenure, WorldTime now) const {
-    if (tenure.end != Tenure::End::unseen) return;
-    if (tenure.expires <= now) return finish(tenure, Tenure::End::expired, tenure.expires);
-    const std::optional<std::size_t>& number = tenure.taken_by->connection;
-    if (tenure.operation->scope != Scope::session || !number) return;
+  /// Ends the grant if it has ended by itself before `now`.
+  void settle(StoredGrant& grant, WorldTime now) const {
+    if (grant.end != StoredGrant::End::unseen) return;
+    if (grant.expires <= now) return finish(grant, StoredGrant::End::expired, grant.expires);
+    const std::optional<std::size_t>& number = grant.taken_by->connection;
+    if (grant.operation->scope != Scope::session || !number) return;
     const ObservedConnection& connection = log_.connections[*number];
     const WorldTime closed = std::min(connection.closed, connection.closed_by_server);
-    if (closed <= now) finish(tenure, Tenure::End::released, closed);
+    if (closed <= now) finish(grant, StoredGrant::End::released, closed);
   }
 
   /// An empty `lock` stands for all.
   void end_session(const Event& event, const std::string& lock) {
     for (const auto& [place, index] : open_) {
-      Tenure& tenure = tenures_[index];
-      if (tenure.end == Tenure::End::unseen && tenure.operation->scope == Scope::session &&
-          tenure.client() == event.client && tenure.taken_by->connection == event.connection &&
-          (lock.empty() || tenure.lock() == lock))
-        finish(tenure, Tenure::End::released, time_of_effect(event));
+      StoredGrant& grant = grants_[index];
+      if (grant.end == StoredGrant::End::unseen && grant.operation->scope == Scope::session &&
+          grant.client() == event.client && grant.taken_by->connection == event.connection &&
+          (lock.empty() || grant.lock() == lock))
+        finish(grant, StoredGrant::End::released, time_of_effect(event));
     }
   }
 
@@ -77,30 +77,30 @@ class TenureReader {
       return;
     const WorldTime now = time_of_effect(event);
     const Place place{store_of(event, log_), event.database, operation.lock};
-    Tenure* current = nullptr;
+    StoredGrant* current = nullptr;
     if (const auto known = open_.find(place); known != open_.end()) {
-      settle(tenures_[known->second], now);
-      if (tenures_[known->second].end == Tenure::End::unseen) current = &tenures_[known->second];
+      settle(grants_[known->second], now);
+      if (grants_[known->second].end == StoredGrant::End::unseen) current = &grants_[known->second];
     }
     const bool is_own = current != nullptr && current->client() == event.client;
     if (operation.kind == Kind::release || operation.kind == Kind::remove) {
       if (current != nullptr)
-        finish(*current, is_own ? Tenure::End::released : Tenure::End::removed, now);
+        finish(*current, is_own ? StoredGrant::End::released : StoredGrant::End::removed, now);
       return;
     }
     // A renewal that succeeds without a lock has written it again.
     if (current == nullptr || (!is_own && operation.kind == Kind::acquire)) {
-      if (current != nullptr) finish(*current, Tenure::End::taken_over, now);
-      open_[place] = tenures_.size();
-      current = &tenures_.emplace_back(Tenure{&event, &operation, std::get<0>(place), now});
+      if (current != nullptr) finish(*current, StoredGrant::End::taken_over, now);
+      open_[place] = grants_.size();
+      current = &grants_.emplace_back(StoredGrant{&event, &operation, std::get<0>(place), now});
     }
     if (operation.lease > 0s) current->expires = now + operation.lease;
   }
 
   const Record& record_;
   const EventLog& log_;
-  std::vector<Tenure> tenures_;
-  std::map<Place, std::size_t> open_;  // the newest tenure of each place
+  std::vector<StoredGrant> grants_;
+  std::map<Place, std::size_t> open_;  // the newest grant of each place
 };
 
 }  // namespace
@@ -109,8 +109,23 @@ std::string store_of(const Event& event, const EventLog& log) {
   return event.connection ? log.connections[*event.connection].store : "";
 }
 
-std::vector<Tenure> tenures_in(const Record& record) {
-  return TenureReader(record).read();
+std::vector<StoredGrant> stored_grants_in(const Record& record) {
+  return StoredGrantReader(record).read();
+}
+
+bool has_failed_to_release(const Record& record) {
+  if (!record.events) return false;
+  return std::ranges::any_of(stored_grants_in(record), [&](const StoredGrant& grant) {
+    const auto fails = [&](const LockOperation& one) {
+      return one.kind == LockOperation::Kind::release && one.lock == grant.lock() && !one.succeeded;
+    };
+    return grant.end == StoredGrant::End::unseen &&
+           grant.operation->scope == LockOperation::Scope::session &&
+           std::ranges::any_of(record.events->events, [&](const Event& event) {
+             return event.client == grant.client() && event.sent > grant.from &&
+                    event.answered != never && std::ranges::any_of(event.locks, fails);
+           });
+  });
 }
 
 }  // namespace lockstep

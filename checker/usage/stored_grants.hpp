@@ -8,7 +8,7 @@
 
 namespace lockstep {
 
-struct Tenure {
+struct StoredGrant {
   enum class End : std::uint8_t {
     unseen,    // It may have lasted until the end of the run.
     released,  // by its client, which may also close its connection or file
@@ -34,6 +34,9 @@ std::string store_of(const Event& event, const EventLog& log);
 
 /// The exclusive locks that outlast a transaction, in the order in which they were taken. The
 /// record must have events.
-std::vector<Tenure> tenures_in(const Record& record);
+std::vector<StoredGrant> stored_grants_in(const Record& record);
+
+/// Whether a session still has a lock that its client has tried in vain to release.
+bool has_failed_to_release(const Record& record);
 
 }  // namespace lockstep
