@@ -82,9 +82,8 @@ class IdleTimeCheck {
         grace_(grace) {}
 
   std::optional<LeftLock> result() {
-    if ((taken_by_.answered == never && !is_renewal()) || idle_.to > record_.ended_at ||
-        !has_given_it_up())
-      return std::nullopt;
+    const bool is_unaware = taken_by_.answered == never && !is_renewal() && idle_.after == nullptr;
+    if (is_unaware || idle_.to > record_.ended_at || !has_given_it_up()) return std::nullopt;
     const WorldTime since = idle_.from;
     for (const FaultSpan& fault : record_.faults) {
       if (hits_client(fault) && fault.kind != FaultKindId::sigint &&

@@ -248,8 +248,7 @@ class GrantTracker {
     TrackedGrant* const current = current_grant(lock, event);
     if (current == nullptr || current == own || current->hold.release) return;
     if (current->hold.loss != GrantLoss::none) return;
-    if (own == nullptr && is_http_store(event.protocol) && write_of(event).is_conditional)
-      return note_takeover(current, event);
+    if (own == nullptr && is_http_store(event.protocol)) return note_takeover(current, event);
     current->note_loss(GrantLoss::deleted, std::max(event.sent, current->acquire->sent));
     current->hold.deleted_by = event.index;
   }

@@ -108,6 +108,12 @@ PointFaults resets(const Point& point, const Profile& profile, const Scenario& s
   // A repeated release does harm only if a rival has got the lock meanwhile.
   if (faults.size() > 1 && profile.has_holds && (point.ends_something || profile.type.hides_grants))
     faults.push_back(followed_by(reset, on_self("pause", profile.type.tolerated_delay)));
+  // A client that counts errors as votes is wrong only if most of its servers fail it.
+  if (!point.end_of_broadcast.empty() && point.changes && point.recurs) {
+    PointFault last = reset;
+    last.fault.when.step = point.end_of_broadcast;
+    faults.push_back(followed_by(reset, last));
+  }
   // Only a real library can treat the end of the stream differently from a reset.
   if (point.takes_effect && point.recurs && profile.type.is_program)
     faults.push_back(on_self("connection-reset", {}, "close"));
