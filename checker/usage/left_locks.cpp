@@ -130,10 +130,15 @@ class IdleTimeCheck {
     // for its own thread, and close a session.
     const bool can_know = taken_by_.protocol == Protocol::file || is_renewal() ||
                           grant_.operation->scope == LockOperation::Scope::session;
-    return can_know && !is_still_acquiring() &&
+    const bool was_answered = taken_by_.answered - taken_by_.sent <= longest_prompt_reply;
+    return !is_still_acquiring() &&
            std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
-             return fault.kind == FaultKindId::timer_race && hits_client(fault) &&
-                    fault.from <= grant_.from && taken_by_.sent - longest_prompt_reply <= fault.to;
+             if (fault.kind != FaultKindId::timer_race || !hits_client(fault)) return false;
+             // It knew of its grant, and gave up at a later request before it reported a hold.
+             if (was_answered && fault.from >= taken_by_.answered)
+               return fault.from <= taken_by_.answered + grace_ && !idle_.ends_with_hold;
+             return can_know && fault.from <= grant_.from &&
+                    taken_by_.sent - longest_prompt_reply <= fault.to;
            });
   }
 

@@ -314,7 +314,9 @@ void blame_local_time(const Outcome& outcome, const Failure& failure, Reason& re
   for (StoryStep& step : reason.steps) step.mark.clear();
   reason = {.clause = "the same run does not fail in UTC, so the program depends on local time",
             .title = "Replicas disagree about local time",
-            .fix = "Give all replicas the same time zone, or compute timestamps in UTC.",
+            .fix =
+                "Compute timestamps in UTC. One zone for all replicas does not cover daylight "
+                "saving time.",
             .steps = std::move(reason.steps),
             .anomaly = reason.anomaly,
             .mechanism = "local-time",

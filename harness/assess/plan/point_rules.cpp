@@ -178,7 +178,7 @@ PointFaults timer_races(const Point& point, const Profile& profile, const Scenar
   const LockType& type = profile.type;
   const bool is_file_call = point.protocol == Protocol::file;
   if (!type.is_program || !profile.has_holds || (point.server.empty() && !is_file_call) ||
-      !(point.changes || point.is_in_hold))
+      !(point.changes || point.is_in_hold || point.follows_effect))
     return {};
   // A lease that runs out is a limit of the design, which other faults show.
   const Duration lease = type.lease_is_known ? type.lease * 17 / 20 - profile.work : usual_timeout;

@@ -62,7 +62,8 @@ std::vector<Trial> replica_trials(const Outcome& observed, const Profile& profil
   std::vector<Trial> trials;
   if (!profile.type.is_program) return trials;
   std::vector<std::string> replicas = node_names(observed.scenario).clients;
-  const bool has_own_zone = observed.scenario.programs.environment.contains("TZ");
+  const bool has_own_zone = observed.scenario.programs.environment.contains("TZ") ||
+                            observed.scenario.programs.command.find(" TZ=") != std::string::npos;
   if (replicas.size() >= replica_zones.size() && !has_own_zone)
     trials.push_back(in_different_zones(observed, replicas));
   if (observed.scenario.programs.previous_command.empty()) return trials;

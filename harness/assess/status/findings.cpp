@@ -83,6 +83,11 @@ bool has_overlapping_faults(const Record& record) {
   return std::ranges::adjacent_find(record.faults, overlap) != record.faults.end();
 }
 
+bool lacks_a_version(const Trial& trial, const Outcome& outcome) {
+  return trial.conditions.front().id == FaultId::upgrade && outcome.scenario.clients > 1 &&
+         !have_both_versions_worked(outcome.record);
+}
+
 void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) {
   const Outcome& outcome = run.outcome;
   if (trial.is_optional && !trial.attempts.empty()) {
@@ -122,9 +127,7 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
     return;
   }
   const Condition& main = trial.conditions.front();
-  if (main.id == FaultId::upgrade && !result.symptom && outcome.scenario.clients > 1 &&
-      !have_both_versions_worked(outcome.record))
-    return;
+  if (!result.symptom && lacks_a_version(trial, outcome)) return;
   // A model's failover is the same condition, but it has no recipes.
   const bool should_overlap =
       main.covers(conditions::overlapping_faults) && trial.conditions.back().recipe != nullptr;
@@ -243,7 +246,8 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   if (type.may_outlive_holder && (is_accepted || !type.lease_is_known))
     result.locks.abandoned_keys.clear();
   if (!has_failed) result.obstacle = obstacle_of(outcome, type);
-  if (!has_failed && type.is_program && !trial.is_silent) result.stall = stall_in(outcome);
+  if (!has_failed && type.is_program && !trial.is_silent && !lacks_a_version(trial, outcome))
+    result.stall = stall_in(outcome);
   result.is_conclusive = has_failed || (result.obstacle.empty() && tested_safety(outcome.verdicts));
   if (result.is_conclusive) add_coverage(run, trial, result);
   if (trial.is_optional) {
