@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "checker/usage/lock_operations.hpp"
 #include "checker/usage/stored_grants.hpp"
 #include "core/interruptions.hpp"
 #include "core/without_ids.hpp"
@@ -171,7 +172,8 @@ class IdleTimeCheck {
     }
     return is_open || std::ranges::any_of(log_.events, [&](const Event& event) {
              return event.client == grant_.client() && event.sent > taken_by_.sent &&
-                    event.sent < idle_.to && !event.locks.empty() &&
+                    event.sent < idle_.to &&
+                    operation_of(event, LockOperation::Kind::acquire) != nullptr &&
                     operation_on(grant_.lock(), event) == nullptr;
            });
   }

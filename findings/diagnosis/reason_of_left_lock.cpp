@@ -12,9 +12,13 @@ Reason left_lock_reason(const Outcome& outcome, const Failure& failure) {
   const LeftLock left = find_left_lock(outcome.record, outcome.scenario.programs).value();
   const std::string& client = left.taken_by->client;
   const bool had_hold = left.hold != nullptr || !outcome.record.events->grants_of_holds.empty();
+  const bool knew_of_grant = left.taken_by->protocol != Protocol::file &&
+                             left.taken_by->answered - left.taken_by->sent < 50ms;
   const auto [mechanism, what] =
       left.was_restored ? std::pair("restored-by-renewal", "wrote {} again after its release")
-      : !had_hold       ? std::pair("abandoned-acquire", "got {} after it had given up waiting")
+      : !had_hold && knew_of_grant
+          ? std::pair("missing-release", "got {}, and then gave up before its hold")
+      : !had_hold ? std::pair("abandoned-acquire", "got {} after it had given up waiting")
       : left.release != nullptr
           ? std::pair("failed-release", "sent a release that did not free {}")
           : std::pair("missing-release", "ended its work without releasing {}");

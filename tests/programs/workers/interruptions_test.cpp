@@ -194,6 +194,27 @@ except TimeoutError:
   EXPECT_FALSE(find_left_lock(outcome.record, scenario.programs));
 }
 
+TEST_F(InterruptedProgram, ATimeoutBetweenTheGrantAndTheHoldLeavesTheLockBehind) {
+  scenario.programs.released_locks = {"job"};
+  Fault late = race(timer_race::reply_after);
+  late.targets = {"client-1"};
+  late.when = {.at = WorldTime{} + 2200ms};
+  lines_of(late, R"(
+say("holds")
+say("releases")
+time.sleep(2 - time.time() % 1)
+wire = connect()
+wire.settimeout(1)
+call(wire, "SET job me NX PX 5000")
+time.sleep(0.5)
+try:
+    call(wire, "GET settings")
+except TimeoutError:
+    time.sleep(8)
+)");
+  EXPECT_EQ(result(outcome, "no-left-lock"), name_of(CheckResult::fail));
+}
+
 TEST_F(InterruptedProgram, AScriptWhoseReplyIsHeldBackTakesEffectBeforeLaterCommands) {
   lines_of(race(timer_race::reply_after), R"(
 def rival():
@@ -203,7 +224,8 @@ def rival():
 acquire("job")
 wire = connect()
 say("holds")
-wire.sendall(b"EVAL \"return redis.call('del', KEYS[1])\" 1 job\r\n")
+words = [b"EVAL", b"return redis.call('del', KEYS[1]) + 0", b"1", b"job"]
+wire.sendall(b"*4\r\n" + b"".join(b"$%d\r\n%s\r\n" % (len(one), one) for one in words))
 rival()
 wire.recv(99)
 )");
