@@ -1,10 +1,12 @@
 // A rolling deploy. The process gets SIGTERM, is killed if it still runs after the grace period,
 // and is then restarted, whatever its exit code was. SIGINT does the same, but most runtimes turn
-// it into an exception or a cancellation.
+// it into an exception or a cancellation. With `orphans`, nothing is killed, and the restart waits
+// until the program's child processes have ended too.
 
 #include <memory>
 
 #include "core/interruptions.hpp"
+#include "core/orphans.hpp"
 #include "nemesis/node_trouble.hpp"
 
 namespace lockstep {
@@ -50,9 +52,11 @@ Undo inject_sigterm(sim::World& world, const Fault& fault, const std::vector<sim
     finish();
     return [] {};
   }
-  world.call_at(world.now() + grace_of(fault), [&node, shutdown] {
-    if (shutdown->is_pending) node.kill();
-  });
+  if (!leaves_orphans(fault)) {
+    world.call_at(world.now() + grace_of(fault), [&node, shutdown] {
+      if (shutdown->is_pending) node.kill();
+    });
+  }
   // If all faults end during the grace period, a real program still has to finish its shutdown.
   return [&node, shutdown] {
     shutdown->has_fault_ended = true;
@@ -62,6 +66,7 @@ Undo inject_sigterm(sim::World& world, const Fault& fault, const std::vector<sim
 }
 
 std::string describe_sigterm(const Fault& fault, const std::vector<sim::Node*>& targets) {
+  if (leaves_orphans(fault)) return names_of(targets) + "'s main process was sent SIGTERM";
   return names_of(targets) + " was sent SIGTERM with a " + to_text(grace_of(fault)) +
          " grace period";
 }
@@ -91,6 +96,7 @@ FaultKind faults::sigterm() {
   return {.name = "sigterm",
           .summary = "a rolling deploy: SIGTERM, SIGKILL after a grace period, and a restart",
           .amount = "the grace period, in nanoseconds; 0 means 30 s",
+          .details = {"", orphans_detail},
           .only_by_name = true,
           .draw = draw_sigterm,
           .tell = describe_sigterm,

@@ -168,6 +168,9 @@ class Run {
   std::function<void(const Line&)> on_line;
   /// Called when a process other than a node's first one has ended.
   std::function<void(Env& env, int pid)> on_child_ended;
+  /// Called when the first process has ended outside a container, with the PIDs of the others. If
+  /// it returns true, the program lasts until those have ended too.
+  std::function<bool(Env& env, const std::vector<int>& orphans)> keeps_orphans;
   /// Called after each call on the shared directory, and before the program's next one. Set it
   /// before the first program starts.
   std::function<void(Env& env, Event call)> on_shared_file_call;

@@ -14,8 +14,6 @@ namespace {
 
 /// A lock that is free again within this time has kept nobody out who would notice.
 constexpr Duration shortest_left_time = 1s;
-/// A client may have stopped waiting for a reply that took longer.
-constexpr Duration longest_prompt_reply = 50ms;
 
 /// A part of a grant in which its client reported no hold.
 struct IdleTime {
@@ -83,8 +81,9 @@ class IdleTimeCheck {
         grace_(grace) {}
 
   std::optional<LeftLock> result() {
-    const bool is_unaware = taken_by_.answered == never && !is_renewal() && idle_.after == nullptr;
-    if (is_unaware || idle_.to > record_.ended_at || !has_given_it_up()) return std::nullopt;
+    const bool missed_its_grant =
+        taken_by_.answered == never && !is_renewal() && idle_.after == nullptr;
+    if (missed_its_grant || idle_.to > record_.ended_at || !has_given_it_up()) return std::nullopt;
     const WorldTime since = idle_.from;
     for (const FaultSpan& fault : record_.faults) {
       if (hits_client(fault) && fault.kind != FaultKindId::sigint &&

@@ -10,6 +10,9 @@
 
 namespace lockstep {
 
+/// A client may have stopped waiting for a reply that took longer.
+constexpr Duration longest_prompt_reply = 50ms;
+
 struct LeftLock {
   enum class End : std::uint8_t {
     lease,      // It expired, or another client took it over.

@@ -13,7 +13,7 @@ Reason left_lock_reason(const Outcome& outcome, const Failure& failure) {
   const std::string& client = left.taken_by->client;
   const bool had_hold = left.hold != nullptr || !outcome.record.events->grants_of_holds.empty();
   const bool knew_of_grant = left.taken_by->protocol != Protocol::file &&
-                             left.taken_by->answered - left.taken_by->sent < 50ms;
+                             left.taken_by->answered - left.taken_by->sent <= longest_prompt_reply;
   const auto [mechanism, what] =
       left.was_restored ? std::pair("restored-by-renewal", "wrote {} again after its release")
       : !had_hold && knew_of_grant

@@ -7,6 +7,7 @@
 
 #include "checker/usage/peers.hpp"
 #include "core/experiment.hpp"
+#include "core/orphans.hpp"
 #include "findings/diagnosis/cause/lock_history.hpp"
 #include "findings/diagnosis/property_words.hpp"
 #include "findings/diagnosis/reason.hpp"
@@ -295,6 +296,24 @@ Reason with_units(const FailedRun& run, const Cause& cause, Reason reason) {
   return reason;
 }
 
+/// Keeps the evidence, but replaces the cause if the failure is gone once the children of a program
+/// end with it.
+Reason with_orphans(const FailedRun& run, Reason reason) {
+  const auto needs_them = [&](const Counterfactual& other) {
+    return other.fix == fix_for_orphans &&
+           std::ranges::count(other.prevented, run.failure.property) > 0;
+  };
+  if (std::ranges::none_of(run.outcome.counterfactuals, needs_them)) return reason;
+  reason.assumption.reset();
+  reason.clause =
+      run.failure.incident
+          ? "the program exited and no longer kept the lock, but a child process went on"
+          : "the program exited, but a child process went on and kept the lock taken";
+  reason.title = "Child process outlived its program";
+  reason.mechanism = "orphaned-child";
+  return reason;
+}
+
 /// These are about a lock's holds, although no two of them need to overlap.
 bool is_about_holds(std::string_view property) {
   return property == "release-rights" || property == "token-order" || property == "needless-loss" ||
@@ -321,9 +340,9 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
     return stuck_programs(run, leak_reason(outcome, failure, *record.permit_leak));
   if (failure.property == "no-database-deadlock")
     return with_units(run, cause_of_database_deadlock(run), unknown_reason(reason.clause));
-  if (failure.incident) return overlap_of_programs(run, std::move(reason));
+  if (failure.incident) return with_orphans(run, overlap_of_programs(run, std::move(reason)));
   if (blocks_progress(failure.property) || failure.property == "replicas-recover")
-    return stuck_programs(run, std::move(reason));
+    return with_orphans(run, stuck_programs(run, std::move(reason)));
   if (!is_about_holds(failure.property)) return reason;
   const std::optional<LockHistory> history = history_of_holds(run);
   if (!history) return reason;

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "backends/backend.hpp"
+#include "checker/usage/waits.hpp"
 #include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
+#include "core/orphans.hpp"
 #include "core/scenario.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/diagnosis/reason.hpp"
@@ -38,7 +40,12 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const Failure
   if (!other.failure.empty() || !other.diverged.empty()) return std::nullopt;
   const auto is_open = [&](const std::string& property) {
     const auto verdict = std::ranges::find(other.verdicts, property, &Verdict::property);
-    return !other.gave_up.empty() || (verdict != other.verdicts.end() && is_inconclusive(*verdict));
+    // A leader never releases its lock, but the lock is not stuck if it has one.
+    const bool has_leader = property == "deadlock-freedom" &&
+                            other.scenario.programs.turns == LockTurns::kept &&
+                            was_held_after_faults(other.record, true);
+    return !other.gave_up.empty() ||
+           (verdict != other.verdicts.end() && is_inconclusive(*verdict) && !has_leader);
   };
   const bool recurs = recurs_in(failure, other);
   if (!recurs && is_open(failure.property)) return std::nullopt;
@@ -291,6 +298,8 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known,
   const bool needs_fencing =
       (diagnosis->fix.is_fencing || lacks_fix) && diagnosis->severity == Severity::harm;
   std::optional<KnownFix> fix = known;
+  if (!fix && std::ranges::any_of(outcome.scenario.faults, leaves_orphans))
+    fix = KnownFix{without_orphans(outcome.scenario), std::string(fix_for_orphans), {}};
   if (!fix) fix = same_store_for(outcome, *diagnosis, again);
   const bool must_reject = !fix;
   if (!fix && needs_fencing) fix = fencing_for(outcome, *diagnosis, again);

@@ -153,16 +153,17 @@ class Round {
     }
   }
 
-  void confirm(TrialResult& result, const Trial& trial, const TrialRun& made, std::size_t index) {
+  void confirm(TrialResult& result, const Trial& trial, TrialRun& made, std::size_t index) {
     const auto run = [this](const Scenario& one) {
       return run_trial({one}, options_.bounds).outcome;
     };
+    if (result.symptom && result.symptom->property == "no-left-lock" &&
+        excuse_locks_kept_by_design(made.outcome, run))
+      result = result_of(made, trial, type_);
     if (result.symptom && stalls_without_faults(made.outcome, *result.symptom, run)) {
       result.symptom.reset();
       result.stall = stall_without_faults;
     }
-    if (result.symptom && keeps_lock_without_faults(made.outcome, *result.symptom, run))
-      result.symptom.reset();
     // A bug of the first round was reported before the check that its run repeats.
     if (result.symptom && !is_first_ && options_.on_bug) report_fresh_bug(trial, made, index);
   }

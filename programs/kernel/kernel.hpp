@@ -159,6 +159,7 @@ class Kernel final : private sim::KernelHooks {
   Process* add_process(int pid, Process* parent);
   void end_thread(Thread& thread);
   void end_process(Process& process, const Thread* caller);
+  bool goes_on_with_orphans();
   void reap();
   Reply interrupted_reply(const Thread& thread) const;
   Task<void> wake_at(Thread& thread, Deadline deadline);

@@ -393,10 +393,28 @@ void Kernel::end_process(Process& process, const Thread* caller) {
   if (&process != processes_.front().get()) {
     if (is_container()) reparent_orphans(process, processes_);
     if (run_.on_child_ended) run_.on_child_ended(env_, process.node_pid);
+    if (!processes_.front()->exited || running_processes_ > 0) return;
+  } else if (goes_on_with_orphans()) {
     return;
   }
-  finished_ = true;
-  ended_.notify();
+  if (!std::exchange(finished_, true)) ended_.notify();
+}
+
+bool Kernel::goes_on_with_orphans() {
+  if (running_processes_ == 0 || is_container() || !run_.keeps_orphans) return false;
+  std::vector<int> orphans;
+  std::vector<Process*> dying;  // of PR_SET_PDEATHSIG
+  for (const auto& process : processes_) {
+    if (process->exited) continue;
+    if (is_dying(*process)) {
+      dying.push_back(process.get());
+    } else {
+      orphans.push_back(process->node_pid);
+    }
+  }
+  if (orphans.empty() || !run_.keeps_orphans(env_, orphans)) return false;
+  for (Process* const process : dying) end_process(*process, nullptr);
+  return true;
 }
 
 void Kernel::on_stop_signal(sim::StopSignal signal) {
@@ -414,7 +432,9 @@ Task<void> Kernel::deliver_stop_signal(int signal) {
   if (process.is_stopped) co_return process.deferred_signals.push_back(signal);
   const bool dies = is_fatal(process, signal);
   ::kill(process.pid, signal);
-  if (dies) co_return end_process(process, nullptr);
+  if (dies) end_process(process, nullptr);
+  if (finished_) co_return;
+  if (dies) network_.flush();
   signal_sent();
   wake_ready_threads();
 }

@@ -1,5 +1,6 @@
 #include "programs/kernel/signals.hpp"
 
+#include <poll.h>
 #include <signal.h>
 #include <sys/stat.h>
 
@@ -123,6 +124,16 @@ bool is_stopping(const Process& process, int signal) {
   if (signal != SIGTSTP && signal != SIGTTIN && signal != SIGTTOU) return signal == SIGSTOP;
   const Signals signals(process.pid);
   return ((signals.blocked | signals.ignored | signals.caught) & bit(signal)) == 0;
+}
+
+/// A fatal signal stays pending until the process is reaped (get_signal in kernel/signal.c), and
+/// its pidfd is readable before that.
+bool is_dying(const Process& process) {
+  const Signals signals(process.pid);
+  if ((signals.shared & ~(signals.blocked | signals.ignored | signals.caught | harmless)) != 0)
+    return true;
+  pollfd ended{process.pidfd.number(), POLLIN, 0};
+  return ::poll(&ended, 1, 0) > 0;
 }
 
 bool is_fatal(const Process& process, int signal) {

@@ -41,6 +41,9 @@ bool would_take_signal(int tid);
 /// Whether `signal` stops the process, as SIGSTOP does.
 bool is_stopping(const Process& process, int signal);
 
+/// Whether the process has ended, or has got a signal that will end it.
+bool is_dying(const Process& process);
+
 /// Whether `signal` will end the process. All of its threads must be blocked in syscalls.
 bool is_fatal(const Process& process, int signal);
 

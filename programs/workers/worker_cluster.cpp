@@ -10,6 +10,7 @@
 #include "core/cancellation.hpp"
 #include "core/cut.hpp"
 #include "core/order.hpp"
+#include "core/orphans.hpp"
 #include "core/scenario.hpp"
 #include "core/sorting.hpp"
 #include "env/signal.hpp"
@@ -112,6 +113,7 @@ void WorkerCluster::arrive(Host host) {
     loops_[env.id()].on_process_end();
     slow_run_.on_activity(now());
   };
+  programs_.keeps_orphans = std::bind_front(&WorkerCluster::keep_orphans, this);
   slow_run_.mask = [this](const std::string& text) { return mask_.in_text(text); };
   introduce_services();
   for (const Place& place : host_->resources) {
@@ -219,6 +221,22 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   co_await env.sleep_for(restart);
   restarts_.push_back({env.name(), "up", now()});
   co_return true;
+}
+
+bool WorkerCluster::keep_orphans(Env& env, const std::vector<int>& orphans) {
+  const auto leaves_them = [&](const FaultSpan& fault) {
+    return leaves_orphans(host_->scenario.faults.at(fault.fault)) &&
+           fault.targets.front() == env.name() && fault.from >= clients_.at(env.id()).started;
+  };
+  if (!clients_.contains(env.id()) || !is_terminating(env) ||
+      std::ranges::none_of(host_->record.faults, leaves_them))
+    return false;
+  for (const std::uint64_t section : session_of(env.id())->end(false, orphans)) {
+    abandoned_.push_back(section);
+    unwound_.push_back(section);
+  }
+  locks_.on_exit(world_->node(env.id()));
+  return true;
 }
 
 void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& ending) {

@@ -129,6 +129,8 @@ class WorkerCluster : public Guests {
 
   /// Returns true when the node's program must start again, or false if it never will.
   Task<bool> wait_until_needed(Env& env);
+  /// Returns false unless a fault lets these processes outlive the client's main one.
+  bool keep_orphans(Env& env, const std::vector<int>& orphans);
   /// Whether the lock has yet to show that it works after the faults.
   bool awaits_hold() const;
   bool has_learned_waits() const { return !waits_.uses().empty(); }  // only after the faults

@@ -189,14 +189,17 @@ std::vector<OpenHold> WorkerSession::open_holds() const {
   return open;
 }
 
-std::vector<std::uint64_t> WorkerSession::end(bool successfully) {
+std::vector<std::uint64_t> WorkerSession::end(bool successfully, const std::vector<int>& orphans) {
   if (successfully) confirm_release();
   if (pending_) finish(OpType::info, "its program ended");
   std::vector<std::uint64_t> left;
-  for (const Hold& hold : holds_) {
+  std::erase_if(holds_, [&](const Hold& hold) {
+    if (std::ranges::count(orphans, hold.pid) > 0) return false;
     host_.pen.disbelieve(hold.section);
     left.push_back(hold.section);
-  }
+    return true;
+  });
+  wanted_.clear();
   return left;
 }
 

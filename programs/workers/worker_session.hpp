@@ -27,8 +27,9 @@ class WorkerSession {
   void apply(const ProtocolMessage& message, int pid);
   /// A child process has ended, and with it the holds that it was working in.
   void on_child_ended(int pid);
-  /// The process has ended. Returns the sections of the holds that it left open.
-  std::vector<std::uint64_t> end(bool successfully);
+  /// The main process has ended. Returns the sections of the holds that it left open. Those that
+  /// one of the `orphans` has reported go on.
+  std::vector<std::uint64_t> end(bool successfully, const std::vector<int>& orphans = {});
 
   /// Writes a request to the resource into the history, and later its answer.
   void begin_request(const ResourceRequest& request);

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "checker/usage/left_locks.hpp"
+#include "checker/violation.hpp"
 #include "core/scenario.hpp"
+#include "core/without_ids.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 
@@ -29,13 +31,20 @@ Scenario one_at_a_time(const Outcome& failed) {
   return control;
 }
 
-bool keeps_lock_without_faults(const Outcome& failed, const Symptom& symptom,
-                               const std::function<Outcome(const Scenario&)>& run) {
-  if (symptom.property != "no-left-lock" || failed.record.faults.empty()) return false;
-  const LeftLock left = find_left_lock(failed.record, failed.scenario.programs).value();
-  Scenario control = without_faults(failed.scenario, 1).front();
-  control.duration = std::max<Duration>(control.duration, left.until.time_since_epoch() + 1s);
-  return keeps_by_design(run(control).record, left.lock);
+bool excuse_locks_kept_by_design(Outcome& failed,
+                                 const std::function<Outcome(const Scenario&)>& run) {
+  if (violation_of(failed, "no-left-lock") == nullptr || failed.record.faults.empty()) return false;
+  ProgramRun& programs = failed.scenario.programs;
+  bool has_excused = false;
+  while (const std::optional<LeftLock> left = find_left_lock(failed.record, programs)) {
+    Scenario control = without_faults(failed.scenario, 1).front();
+    control.duration = std::max<Duration>(control.duration, left->until.time_since_epoch() + 1s);
+    if (!keeps_by_design(run(control).record, left->lock)) return has_excused;
+    std::erase(programs.released_locks, without_ids(left->lock));
+    has_excused = true;
+  }
+  std::erase_if(failed.verdicts, [](const Verdict& one) { return one.property == "no-left-lock"; });
+  return true;
 }
 
 std::optional<InvariantResult> check_that_never_passes(

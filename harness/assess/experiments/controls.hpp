@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "harness/assess/status/classify.hpp"
 #include "harness/contained.hpp"
 
 namespace lockstep::assess {
@@ -20,10 +19,11 @@ std::vector<Scenario> without_faults(Scenario scenario, std::uint64_t seeds);
 /// runs.
 Scenario one_at_a_time(const Outcome& failed);
 
-/// Whether the lock that was left behind also stays in a run without faults. The first runs may
-/// have missed the path on which the design keeps it.
-bool keeps_lock_without_faults(const Outcome& failed, const Symptom& symptom,
-                               const std::function<Outcome(const Scenario&)>& run);
+/// Withdraws the accusation for each lock that was left behind, but also stays in a run without
+/// faults. The first runs may have missed the path on which the design keeps it. Returns true if it
+/// has changed the outcome, whose other failures still count.
+bool excuse_locks_kept_by_design(Outcome& failed,
+                                 const std::function<Outcome(const Scenario&)>& run);
 
 /// Returns an invariant that the run violates, if none of those has `passed` in any run or passes
 /// in a control run. The check itself may then be wrong.

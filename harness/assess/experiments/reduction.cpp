@@ -9,6 +9,7 @@
 #include "core/cancellation.hpp"
 #include "core/datagram_log.hpp"
 #include "core/fault_kinds.hpp"
+#include "core/orphans.hpp"
 #include "core/scenario.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
@@ -186,6 +187,8 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
     smaller.push_back(scenario_);
     smaller.back().faults.clear();
   }
+  if (std::ranges::any_of(scenario_.faults, leaves_orphans))
+    smaller.push_back(without_orphans(scenario_));
   const std::string operations = "operations";
   const std::int64_t count = scenario_.workload_settings.number(operations);
   for (Scenario& one : smaller_by_one(scenario_)) {

@@ -1,6 +1,7 @@
 #include "harness/assess/plan/lease_probe.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "checker/usage/holders.hpp"
 #include "checker/usage/peers.hpp"
@@ -19,31 +20,41 @@ bool follows_restart(const Record& record) {
   return next >= record.healed_at && next <= record.healed_at + time_to_restart;
 }
 
+/// The moment at which the n-th hold begins. In a deployment, the reply to an acquire reaches the
+/// step "granted" before the program reports its hold.
+Trigger report_of_hold(const Record& record, std::uint32_t number) {
+  if (record.events && record.application.is_deployment && reports_holds(record)) {
+    std::map<std::string, std::uint32_t> visits;
+    for (std::uint32_t holds = 0; const PointVisit& visit : record.events->visits) {
+      if (visit.kind != PointVisit::Kind::hold) continue;
+      const std::uint32_t occurrence = ++visits[visit.point];
+      if (++holds == number) return {.step = visit.point, .occurrence = occurrence};
+    }
+  }
+  return {.step = "granted", .occurrence = number};
+}
+
 }  // namespace
 
 Trial crash_of_first_holder(const Outcome& observed) {
   Trial probe{
       .scenario = observed.scenario, .conditions = {conditions::client_crash}, .is_probe = true};
   Fault crash = aim::fault_of("crash", {"self"});
-  crash.when.step = "granted";
   const Record& record = observed.record;
   const std::vector<Belief>& holds = record.beliefs;
   const auto first = std::ranges::find(holds, false, &Belief::shared);
   const std::int64_t skipped = first == holds.end() ? 0 : first - holds.begin();
   const std::int64_t victims =
       first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
-  // In a deployment, the reply to an acquire reaches that step before the hold is reported.
-  if (record.events && record.application.is_deployment && skipped + victims == 1) {
-    const std::vector<PointVisit>& visits = record.events->visits;
-    const auto report = std::ranges::find(visits, PointVisit::Kind::hold, &PointVisit::kind);
-    if (report != visits.end() && reports_holds(record)) crash.when.step = report->point;
-  }
-  for (std::int64_t i = 1; i <= victims; ++i) {
-    crash.when.occurrence = static_cast<std::uint32_t>(skipped + i);
+  for (std::int64_t hold = skipped + 1; hold <= skipped + victims; ++hold) {
+    crash.when = report_of_hold(record, static_cast<std::uint32_t>(hold));
     probe.scenario.faults.push_back(crash);
   }
   probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
-      (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) + 1s);
+      (holds.empty() ? 0s
+                     : holds[static_cast<std::size_t>(skipped + victims - 1)].from -
+                           record.cluster.ready_at) +
+      1s);
   return probe;
 }
 

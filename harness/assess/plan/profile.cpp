@@ -336,6 +336,17 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   return profile;
 }
 
+Duration tolerated_delay_of(const Profile& profile) {
+  const LockType& type = profile.type;
+  Duration delay = profile.has_unreadable_protocol ? 1s : 2s;
+  if (profile.reports_holds) delay = std::max<Duration>(profile.retry_interval * 5 / 4, 600ms);
+  const Duration lease = profile.shortest_lease > 0s ? profile.shortest_lease : type.lease;
+  const Duration spare = !type.lease_is_known || !type.hides_grants ? lease / 3
+                         : profile.work < lease / 2                 ? lease / 5
+                                                                    : lease / 20;
+  return std::chrono::floor<std::chrono::milliseconds>(std::min(delay, spare));
+}
+
 bool has_pooled_sessions(const EventLog& log) {
   std::map<std::pair<std::string, int>, const Event*> previous;
   std::map<std::optional<std::size_t>, int> transactions;  // by connection

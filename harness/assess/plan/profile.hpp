@@ -77,6 +77,9 @@ struct Profile {
 /// `type` has what is known before the run.
 Profile profile_of(const Outcome& outcome, LockType type);
 
+/// Long enough for another client to do its work, and too short for a lease to expire.
+Duration tolerated_delay_of(const Profile& profile);
+
 /// Whether a process uses several connections at once, and keeps them for later requests.
 bool has_pooled_sessions(const EventLog& log);
 

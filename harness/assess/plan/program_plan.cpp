@@ -17,6 +17,7 @@
 #include "harness/assess/plan/cluster_trials.hpp"
 #include "harness/assess/plan/fault_pairs.hpp"
 #include "harness/assess/plan/lease_probe.hpp"
+#include "harness/assess/plan/orphan_trials.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
 #include "harness/assess/plan/protocol_trials.hpp"
@@ -46,18 +47,6 @@ constexpr std::size_t planned_runs_per_aimed_run = 16;
 constexpr std::size_t aimed_rounds = 2;
 /// A lease is measured by the first rival that gets the lock, so they must come often.
 constexpr Duration rival_interval_of_lease_probe = 200ms;
-
-/// Long enough for another client to do its work, and too short for a lease to expire.
-Duration tolerated_delay_of(const Profile& profile) {
-  const LockType& type = profile.type;
-  Duration delay = profile.has_unreadable_protocol ? 1s : 2s;
-  if (profile.reports_holds) delay = std::max<Duration>(profile.retry_interval * 5 / 4, 600ms);
-  const Duration lease = profile.shortest_lease > 0s ? profile.shortest_lease : type.lease;
-  const Duration spare = !type.lease_is_known || !type.hides_grants ? lease / 3
-                         : profile.work < lease / 2                 ? lease / 5
-                                                                    : lease / 20;
-  return std::chrono::floor<std::chrono::milliseconds>(std::min(delay, spare));
-}
 
 /// A plugin sends no bytes, so the steps of its protocol stand for its points.
 std::vector<Point> steps_as_points() {
@@ -181,9 +170,11 @@ class ProgramPlan final : public Plan {
   std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run,
                                bool is_conclusive) const override {
     std::vector<Trial> trials = retries_of(trial, run, is_conclusive);
-    if (is_conclusive)
-      std::ranges::move(further_timer_races(trial, run), std::back_inserter(trials));
-    if (!trial.seeks_new_points || !is_conclusive) return trials;
+    if (!is_conclusive) return trials;
+    std::ranges::move(further_timer_races(trial, run), std::back_inserter(trials));
+    std::ranges::move(longer_orphan_trials(trial, run.outcome, profile_),
+                      std::back_inserter(trials));
+    if (!trial.seeks_new_points) return trials;
     std::ranges::move(
         trials_at_new_points(trial, run, recurring_.empty() ? known_ : recurring_, profile_),
         std::back_inserter(trials));
@@ -246,7 +237,8 @@ class ProgramPlan final : public Plan {
     if (observed_ && has_peers(observed_->record) && profile_.lock_stores.empty())
       names.emplace_back("a peer that starves because all its attempts are refused");
     if (stage_ >= Stage::faults && profile_.has_holds && profile_.type.is_program &&
-        !profile_.lock_stores.empty() && observed_->scenario.programs.released_locks.empty())
+        (!profile_.lock_stores.empty() || profile_.has_unreadable_protocol) &&
+        observed_->scenario.programs.released_locks.empty())
       names.emplace_back("a lease that a live client leaves behind");
     if (storms_ && !storms_->left_out().empty()) names.push_back(storms_->left_out());
     if (!rivals_.empty()) names.emplace_back("faults while loads with unrelated data are busy too");
@@ -351,17 +343,6 @@ class ProgramPlan final : public Plan {
       adversary_.add(storms_->source(), of_storms);
   }
 
-  std::vector<Trial> role_trials() const {
-    std::vector<Trial> trials = trials_of_voters(*observed_, profile_);
-    std::ranges::move(trials_of_late_rival(*observed_, profile_), std::back_inserter(trials));
-    std::ranges::move(trials_of_waiter(Victim::first_waiter, *observed_, profile_),
-                      std::back_inserter(trials));
-    std::ranges::move(
-        trials_of_waiter(Victim::middle_waiter, crowded_ ? *crowded_ : *observed_, profile_),
-        std::back_inserter(trials));
-    return trials;
-  }
-
   /// One list for each rule. The points of a set whose run was unusable stay with all loads.
   std::vector<std::vector<Trial>> trials_at_points(std::uint64_t& skipped) {
     std::erase_if(rivals_, [](const RivalLoads& set) { return set.seen.points.empty(); });
@@ -440,15 +421,18 @@ class ProgramPlan final : public Plan {
     for (Observation& seen : observations_) add_learned_settings(seen.scenario);
     std::uint64_t skipped = 0;
     const ClusterTrials of_cluster(*observed_, profile_, selection_);
-    std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
-    std::ranges::move(trials_at_points(skipped), std::back_inserter(lists));
-    // A quick test ends at its first bug, and a worker's own matters more than one of its servers.
-    if (is_cluster_ && profile_.reports_holds &&
-        cluster_facts_of(options_.base).has_separate_clients())
-      std::rotate(lists.begin(), lists.begin() + 2, lists.begin() + 4);
-    lists.insert(lists.begin() + 2,
-                 is_cluster_ ? std::vector<Trial>() : slow_runs(*observed_, profile_));
-    lists.push_back(role_trials());
+    std::vector<std::vector<Trial>> lists = trials_at_points(skipped);
+    const auto after_pause_and_crash = lists.begin() + 2;
+    if (is_cluster_) {
+      // A quick test ends at its first bug, and a worker's own matters more than a server's.
+      const bool has_workers =
+          profile_.reports_holds && cluster_facts_of(options_.base).has_separate_clients();
+      std::ranges::move(of_cluster.of_one_pass(),
+                        std::inserter(lists, has_workers ? after_pause_and_crash : lists.begin()));
+    } else {
+      lists.insert(after_pause_and_crash, slow_runs(*observed_, profile_));
+    }
+    lists.push_back(role_trials(*observed_, crowded_ ? *crowded_ : *observed_, profile_));
     lists.push_back(replica_trials(*observed_, profile_));
     lists.push_back(protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_),
                                     selection_, profile_.type.tolerated_delay));
@@ -456,6 +440,7 @@ class ProgramPlan final : public Plan {
                                     ? std::vector<Trial>()
                                     : other_timings(*observed_, profile_, has_pooled_sessions_);
     std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
+    std::ranges::move(orphan_trials(*observed_, profile_), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
       // Only what collisions reveal is new: other requests, and not the same ones in another order.
       std::erase_if(seen.points, [this](const Point& point) {

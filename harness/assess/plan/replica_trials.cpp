@@ -62,9 +62,7 @@ std::vector<Trial> replica_trials(const Outcome& observed, const Profile& profil
   std::vector<Trial> trials;
   if (!profile.type.is_program) return trials;
   std::vector<std::string> replicas = node_names(observed.scenario).clients;
-  const bool has_own_zone = observed.scenario.programs.environment.contains("TZ") ||
-                            observed.scenario.programs.command.find(" TZ=") != std::string::npos;
-  if (replicas.size() >= replica_zones.size() && !has_own_zone)
+  if (replicas.size() >= replica_zones.size())
     trials.push_back(in_different_zones(observed, replicas));
   if (observed.scenario.programs.previous_command.empty()) return trials;
   std::erase_if(replicas, [group = group_of_node(replicas.front())](const std::string& node) {

@@ -36,8 +36,7 @@ Trial trial_of_role(const Outcome& observed, const Profile& profile, const Point
           .is_optional = true};
 }
 
-}  // namespace
-
+/// Crashes the waiter that has this role, if a run without faults had one.
 std::vector<Trial> trials_of_waiter(Victim role, const Outcome& observed, const Profile& profile) {
   const Record& record = observed.record;
   if (!profile.reports_holds || !record.events) return {};
@@ -54,6 +53,8 @@ std::vector<Trial> trials_of_waiter(Victim role, const Outcome& observed, const 
   return {trial};
 }
 
+/// Pauses an attempt that begins during one hold until the next hold has begun. Clients that try
+/// only now and then never come at those times, so two of them are restarted to do so.
 std::vector<Trial> trials_of_late_rival(const Outcome& observed, const Profile& profile) {
   constexpr std::size_t most_points = 3;
   const Record& record = observed.record;
@@ -97,6 +98,7 @@ std::vector<Trial> trials_of_late_rival(const Outcome& observed, const Profile& 
   return trials;
 }
 
+/// Restarts the holder's peers during its hold, so that they forget what they have not stored.
 std::vector<Trial> trials_of_voters(const Outcome& observed, const Profile& profile) {
   constexpr std::size_t most_targets = 16;
   const Record& record = observed.record;
@@ -111,6 +113,18 @@ std::vector<Trial> trials_of_voters(const Outcome& observed, const Profile& prof
                      .victim = Victim::other_peers};
   restart.fault.when.step = hold->point;
   return {trial_of_role(observed, profile, restart)};
+}
+
+}  // namespace
+
+std::vector<Trial> role_trials(const Outcome& observed, const Outcome& crowded,
+                               const Profile& profile) {
+  std::vector<Trial> trials = trials_of_voters(observed, profile);
+  const auto end = std::back_inserter(trials);
+  std::ranges::move(trials_of_late_rival(observed, profile), end);
+  std::ranges::move(trials_of_waiter(Victim::first_waiter, observed, profile), end);
+  std::ranges::move(trials_of_waiter(Victim::middle_waiter, crowded, profile), end);
+  return trials;
 }
 
 }  // namespace lockstep::assess

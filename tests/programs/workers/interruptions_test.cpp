@@ -2,6 +2,7 @@
 #include "core/interruptions.hpp"
 
 #include "checker/usage/left_locks.hpp"
+#include "harness/assess/experiments/controls.hpp"
 #include "tests/programs/workers/faulty_program.hpp"
 
 namespace lockstep {
@@ -281,6 +282,16 @@ for works in (True, False, True):
   EXPECT_FALSE(keeps_by_design(outcome.record, "job"));
   EXPECT_EQ(if_kept_when("works"), name_of(CheckResult::pass));
   EXPECT_TRUE(keeps_by_design(outcome.record, "job"));
+}
+
+TEST_F(InterruptedProgram, ALockThatIsKeptWithoutTheFaultTooIsExcusedButTheOtherResultsStay) {
+  const std::string keeps_it = failing_work + std::string("time.sleep(6)");
+  ASSERT_EQ(left_lock_after(at_grant("work-error"), keeps_it), name_of(CheckResult::fail));
+  const std::size_t results = outcome.verdicts.size();
+  EXPECT_TRUE(
+      assess::excuse_locks_kept_by_design(outcome, [](const Scenario& one) { return run(one); }));
+  EXPECT_THAT(outcome.scenario.programs.released_locks, testing::IsEmpty());
+  EXPECT_EQ(outcome.verdicts.size(), results - 1);
 }
 
 TEST_F(InterruptedProgram, OnlyALockThatEveryHoldReleasesIsChecked) {
