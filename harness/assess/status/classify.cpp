@@ -230,6 +230,17 @@ class Classifier {
            });
   }
 
+  /// Each way to die is a risk of its own, because a program can clean up after a signal or an
+  /// error.
+  std::optional<FaultId> accepted_death_before(WorldTime at) const {
+    std::optional<FaultId> death;
+    for (const FaultSpan& fault : record_.faults) {
+      if (fault.from <= at && death != FaultId::client_crash && is_accepted_death(fault))
+        death = condition_of(outcome_, fault, type_).id;
+    }
+    return death;
+  }
+
   /// A model's conditions are known from its trial, and a program's from the faults that remain.
   Excuse excuse_for(const Verdict& violation) const {
     Excuse excuse;
@@ -244,10 +255,12 @@ class Classifier {
         consider(conditions::client_clock, Allowance::grant_is_lost);
       return excuse;
     }
+    const bool is_about_progress = violation.property == "deadlock-freedom";
+    if (const auto death = is_about_progress ? accepted_death_before(never) : std::nullopt)
+      return {Allowance::anything, *death};
     const bool has_expired = !record_.faults.empty() && lease_ran_out(record_, violation, type_);
     const bool has_waited = !record_.faults.empty() && waited_out_lease(record_, violation, type_);
     for (const FaultSpan& fault : record_.faults) {
-      const bool is_about_progress = violation.property == "deadlock-freedom";
       if (fault.from > violation.at.value_or(never) && !is_about_progress) continue;
       const Condition condition = condition_of(outcome_, fault, type_);
       Allowance allowance = allowance_of(condition, type_.lifetime);
@@ -259,8 +272,6 @@ class Classifier {
       }
       if (is_about_progress && may_have_lost_needed_data(fault, condition))
         allowance = Allowance::anything;
-      if (is_about_progress && is_accepted_death(fault))
-        return {Allowance::anything, FaultId::client_crash};
       if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
       consider(condition, allowance);
     }
@@ -363,6 +374,7 @@ class Classifier {
       // A bare exit code is how a script says that the lock was busy.
       if (error.text.empty() && error.signal == 0) return false;
       if (record_.events && record_.events->refused_exits.contains(error.at)) return false;
+      if (accepted_death_before(error.at)) return false;
       if (can_survive_waiting(error)) return true;
       // A real server refuses connections while it starts.
       const bool has_begun = !record_.beliefs.empty() && error.at >= record_.beliefs.front().from;
@@ -441,7 +453,7 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
   std::optional<Symptom> limit = classifier.limit_of_design();
   // Without its symptom, a lock that an accepted death leaves stuck would count as a stalled run.
   const bool is_accepted_death =
-      type.may_outlive_holder && limit && limit->id == name_of(FaultId::client_crash);
+      type.may_outlive_holder && limit && limit->property == "deadlock-freedom";
   if (!trial.reports_risks && !is_accepted_death) return std::nullopt;
   // No SQL server has a statement timeout by default.
   const std::shared_ptr<const EventLog>& log = outcome.record.events;

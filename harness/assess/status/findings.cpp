@@ -242,7 +242,8 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
                          !cluster_facts_of(outcome.scenario).has_separate_clients();
   const bool has_failed = result.symptom && result.symptom->kind != FindingKind::note;
   if (type.is_program && !trial.saved) result.locks = locks_of_run(outcome, result.symptom);
-  const bool is_accepted = result.symptom && result.symptom->id == name_of(FaultId::client_crash);
+  const bool is_accepted = result.symptom && result.symptom->kind == FindingKind::risk &&
+                           result.symptom->property == "deadlock-freedom";
   if (type.may_outlive_holder && (is_accepted || !type.lease_is_known))
     result.locks.abandoned_keys.clear();
   if (!has_failed) result.obstacle = obstacle_of(outcome, type);

@@ -329,6 +329,15 @@ TEST(Classifier, AnErrorInLockstepIsNoFinding) {
   EXPECT_EQ(run.result({}), "nothing");
 }
 
+TEST(AcceptedCrash, ExcusesTheErrorOfAClientThatWaitedForTheDeadOne) {
+  LockType type = program_with(GrantLifetime::lease);
+  FailedRun run("");
+  run.with_only_an_exit("no leader").after({"crash", {"app-2"}, {}, 1s});
+  EXPECT_EQ(run.result(type), "bug program-error");
+  type.may_outlive_holder = true;
+  EXPECT_EQ(run.result(type), "nothing");
+}
+
 TEST(AcceptedCrash, ExcusesAStuckLockOnlyIfItHasNoLeaseAndItsClientDied) {
   LockType type = program_with(GrantLifetime::lease);
   const auto stuck_after = [](const char* kind) {
@@ -337,7 +346,10 @@ TEST(AcceptedCrash, ExcusesAStuckLockOnlyIfItHasNoLeaseAndItsClientDied) {
   EXPECT_EQ(stuck_after("crash").result(type), "bug stuck-lock");
   type.may_outlive_holder = true;
   EXPECT_EQ(stuck_after("crash").result(type), "risk client-crash");
-  EXPECT_EQ(stuck_after("sigint").result(type), "risk client-crash");
+  EXPECT_EQ(stuck_after("sigint").result(type), "risk sigint");
+  EXPECT_EQ(stuck_after("sigterm").result(type), "risk sigterm");
+  EXPECT_EQ(stuck_after("sigterm").after({"crash", {"app-2"}, {}, 1s}).result(type),
+            "risk client-crash");
   EXPECT_EQ(stuck_after("connection-reset").result(type), "bug stuck-lock");
   const Trial without_risks{
       .scenario = {}, .conditions = {conditions::sigint}, .reports_risks = false};
