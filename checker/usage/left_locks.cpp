@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checker/usage/lock_operations.hpp"
+#include "checker/usage/refused_releases.hpp"
 #include "checker/usage/stored_grants.hpp"
 #include "core/interruptions.hpp"
 #include "core/without_ids.hpp"
@@ -346,6 +347,9 @@ void learn_releases(const Record& record, ProgramRun& programs) {
                                record.ended_at - grant.taken_by->sent <= 2 * known->second + 1s;
     if (!may_be_in_use && !has_returned_early(grant, grants, record, holds)) longest.erase(known);
   }
+  if (longest.empty() && has_reported_holds(record)) {
+    for (const std::string& lock : locks_released_by_writes(record)) longest[lock];
+  }
   programs.released_locks.clear();
   for (const auto& [lock, length] : longest) {
     const bool is_printable =
@@ -372,7 +376,8 @@ std::optional<LeftLock> find_left_lock(const Record& record, const ProgramRun& p
         return left;
     }
   }
-  return std::nullopt;
+  if (record.faults.empty() || !has_reported_holds(record)) return std::nullopt;
+  return find_refused_release(record, programs.released_locks, grace);
 }
 
 }  // namespace lockstep

@@ -237,7 +237,7 @@ class ProgramPlan final : public Plan {
     if (observed_ && has_peers(observed_->record) && profile_.lock_stores.empty())
       names.emplace_back("a peer that starves because all its attempts are refused");
     if (stage_ >= Stage::faults && profile_.has_holds && profile_.type.is_program &&
-        (!profile_.lock_stores.empty() || profile_.has_unreadable_protocol) &&
+        (!profile_.lock_stores.empty() || (profile_.reports_holds && !profile_.stores.empty())) &&
         observed_->scenario.programs.released_locks.empty())
       names.emplace_back("a lease that a live client leaves behind");
     if (storms_ && !storms_->left_out().empty()) names.push_back(storms_->left_out());
