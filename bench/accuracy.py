@@ -43,11 +43,15 @@ ALGORITHMS = "Generated algorithms"
 GENERATED = {"generated": LOCKS, "applications": APPLICATIONS, "algorithms": ALGORITHMS}
 HIDDEN_RACES = "Programs written to get a false PASS"
 OWN_ALGORITHMS = "Algorithms of the rounds at first sight"
+FIELD_REPORTS = "Public lock bugs of the rounds at first sight"
 WRITTEN = {
     "hidden-races": HIDDEN_RACES,
     "own-algorithms": OWN_ALGORITHMS,
     "more-algorithms": OWN_ALGORITHMS,
     "further-algorithms": OWN_ALGORITHMS,
+    "field-reports": FIELD_REPORTS,
+    "more-field-reports": FIELD_REPORTS,
+    "further-field-reports": FIELD_REPORTS,
 }
 
 
@@ -251,7 +255,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def report(scores: list[Score], writes_page: bool) -> None:
     counts = {}
-    for title in KNOWN, HIDDEN_RACES, LOCKS, APPLICATIONS, ALGORITHMS, OWN_ALGORITHMS:
+    for title in dict.fromkeys([KNOWN, *GENERATED.values(), *WRITTEN.values()]):
         if group := [one for one in scores if group_of(one.case) == title]:
             counts[title] = (application_counts_of if title == APPLICATIONS else counts_of)(group)
             print("", title, *summary_of(group, counts[title]), sep="\n")
