@@ -18,6 +18,7 @@ std::vector<std::string> races_after(Duration length, std::uint32_t earlier_time
                                   .condition = conditions::timer_race}}};
   TrialRun run{.outcome = {}, .attempts_of_faults = {0}};
   run.outcome.record.faults = {{0, first.kind, {"client-1"}, "", WorldTime{}, WorldTime{length}}};
+  run.outcome.scenario.faults = {first};
   run.outcome.record.healed_at = WorldTime{20s};
   std::vector<std::string> races;
   for (const Trial& next : further_timer_races(trial, run)) {
@@ -35,6 +36,29 @@ TEST(FurtherTimerRaces, AimJustBeforeTheTimerThatWasFoundAndLookForTheNext) {
 
 TEST(FurtherTimerRaces, EndWithTheThirdTimer) {
   EXPECT_THAT(races_after(2010ms, 2), ElementsAre("reply-before 1995"));
+}
+
+TEST(FurtherTimerRaces, LetARefusedAcquireWaitOnUntilTheLockIsFree) {
+  const Fault first{"timer-race", {"self"}, {}, 8s, 0, std::string(timer_race::call_after)};
+  const Trial trial{.scenario = {},
+                    .attempts = {{.main = {.fault = first}, .condition = conditions::timer_race}}};
+  TrialRun run{.outcome = {}, .attempts_of_faults = {0}};
+  run.outcome.scenario.faults = {first};
+  Record& record = run.outcome.record;
+  record.faults = {{0, first.kind, {"client-1"}, "", WorldTime{1s}, WorldTime{1500ms}}};
+  record.healed_at = WorldTime{20s};
+  Belief& hold = record.beliefs.emplace_back();
+  hold.to = WorldTime{2s};
+  hold.end = BeliefEnd::released;
+  const auto log = std::make_shared<EventLog>();
+  record.events = log;
+  Event& call = log->events.emplace_back();
+  call.client = "client-1";
+  call.answered = WorldTime{1501ms};
+  call.locks = {{.lock = "job"}};
+  EXPECT_EQ(further_timer_races(trial, run).back().scenario.faults.at(0).lasts, 1005ms);
+  call.locks.front().succeeded = true;
+  EXPECT_THAT(further_timer_races(trial, run).back().scenario.faults, ElementsAre());
 }
 
 TEST(FurtherTimerRaces, DoNotFollowARaceThatFoundNoTimer) {
