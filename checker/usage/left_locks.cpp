@@ -78,12 +78,13 @@ class IdleTimeCheck {
         log_(*record.events),
         grant_(grant),
         taken_by_(*grant.taken_by),
+        confirmed_by_(log_.events[taken_by_.committed_by.value_or(taken_by_.index)]),
         idle_(idle),
         grace_(grace) {}
 
   std::optional<LeftLock> result() {
     const bool missed_its_grant =
-        taken_by_.answered == never && !is_renewal() && idle_.after == nullptr;
+        confirmed_by_.answered == never && !is_renewal() && idle_.after == nullptr;
     if (missed_its_grant || idle_.to > record_.ended_at || !has_given_it_up()) return std::nullopt;
     const WorldTime since = idle_.from;
     for (const FaultSpan& fault : record_.faults) {
@@ -114,7 +115,8 @@ class IdleTimeCheck {
 
   /// A renewal that finds no lock may look like an acquire, but its client sent it as the holder.
   bool is_renewal() const {
-    return grant_.operation->kind == LockOperation::Kind::renew ||
+    // A plain write in a transaction may be an acquire, which relies on an earlier check.
+    return (grant_.operation->kind == LockOperation::Kind::renew && &confirmed_by_ == &taken_by_) ||
            (has_reported_holds(record_) &&
             std::ranges::any_of(record_.beliefs, [&](const Belief& hold) {
               return hold.from <= taken_by_.sent && taken_by_.sent < hold.to &&
@@ -131,13 +133,13 @@ class IdleTimeCheck {
     // for its own thread, and close a session.
     const bool can_know = taken_by_.protocol == Protocol::file || is_renewal() ||
                           grant_.operation->scope == LockOperation::Scope::session;
-    const bool was_answered = taken_by_.answered - taken_by_.sent <= longest_prompt_reply;
+    const bool was_answered = confirmed_by_.answered - taken_by_.sent <= longest_prompt_reply;
     return !is_still_acquiring() &&
            std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
              if (fault.kind != FaultKindId::timer_race || !hits_client(fault)) return false;
              // It knew of its grant, and gave up at a later request before it reported a hold.
-             if (was_answered && fault.from >= taken_by_.answered)
-               return fault.from <= taken_by_.answered + grace_ && !idle_.ends_with_hold;
+             if (was_answered && fault.from >= confirmed_by_.answered)
+               return fault.from <= confirmed_by_.answered + grace_ && !idle_.ends_with_hold;
              return can_know && fault.from <= grant_.from &&
                     taken_by_.sent - longest_prompt_reply <= fault.to;
            });
@@ -146,14 +148,14 @@ class IdleTimeCheck {
   /// An application reports no holds, but none outlasts the request that it belongs to.
   bool has_ended_its_request() {
     if (!taken_by_.unit || is_renewal() ||
-        taken_by_.answered - taken_by_.sent > longest_prompt_reply)
+        confirmed_by_.answered - taken_by_.sent > longest_prompt_reply)
       return false;
     const Event& request = log_.events[*taken_by_.unit];
     if (request.protocol != Protocol::http) return false;
     WorldTime end = request.replied;
     for (const FaultSpan& fault : record_.faults) {
       if (!hits_client(fault) || fault.from > end || fault.to < taken_by_.sent) continue;
-      if (fault.kind == FaultKindId::sigint || fault.from < taken_by_.answered) return false;
+      if (fault.kind == FaultKindId::sigint || fault.from < confirmed_by_.answered) return false;
       if (fault.kind == FaultKindId::disconnect) end = fault.from;
     }
     idle_.from = std::max(idle_.from, end);
@@ -268,6 +270,7 @@ class IdleTimeCheck {
   const EventLog& log_;
   const StoredGrant& grant_;
   const Event& taken_by_;
+  const Event& confirmed_by_;  // its commit, whose reply tells the client that it has the lock
   IdleTime idle_;
   Duration grace_;
   const Event* release_ = nullptr;

@@ -47,8 +47,9 @@ void ConsulSessions::learn(const Event& event) {
       sessions_[id].ttl = access.ttl;
     const std::string id = session_at_key(access);
     if (id.empty()) continue;
-    keys_.insert(access.object);
+    auto& acquirers = keys_[access.object];
     if (!access.has_effect) continue;
+    if (access.where.empty()) acquirers[event.replied] = id;
     sessions_[id].client = event.client;
     sessions_[id].keys[access.object][event.replied] = access.where.empty();
   }
@@ -65,7 +66,9 @@ void ConsulSessions::add_locks_of_session(const DataAccess& access, Event& event
   for (const auto& [key, changes] : session.keys) {
     const auto later = changes.upper_bound(event.sent);
     if (later == changes.begin() || !std::prev(later)->second) continue;
-    event.locks.push_back(session_lock(kind, key, id, access.has_effect));
+    // Consul also confirms the end of a session that has expired, and has lost its keys to others.
+    const bool has_key = std::prev(keys_.at(key).upper_bound(event.sent))->second == id;
+    event.locks.push_back(session_lock(kind, key, id, access.has_effect && has_key));
     if (kind == Kind::renew) event.locks.back().lease = session.ttl;
   }
 }

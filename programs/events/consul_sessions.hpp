@@ -3,7 +3,6 @@
 // https://developer.hashicorp.com/consul/docs/automate/session
 
 #include <map>
-#include <set>
 #include <string>
 
 #include "core/events.hpp"
@@ -28,7 +27,8 @@ class ConsulSessions {
   void add_locks_of_session(const DataAccess& access, Event& event) const;
 
   std::map<std::string, Session> sessions_;  // by ID
-  std::set<std::string> keys_;
+  /// The session that has acquired each key, at each time.
+  std::map<std::string, std::map<WorldTime, std::string>> keys_;
 };
 
 }  // namespace lockstep::events

@@ -130,6 +130,17 @@ TEST_F(LocksOverHttp, ASessionOfConsulRenewsAndReleasesItsKeys) {
   EXPECT_THAT(locks.grants[0].renewals, testing::ElementsAre(3));
 }
 
+TEST_F(LocksOverHttp, TheEndOfAnExpiredSessionOfConsulLeavesTheNextHolderAlone) {
+  http(one, "PUT /v1/session/create", "", R"({"TTL":"10s"})", 200, R"({"ID":"s"})");
+  http(one, "PUT /v1/kv/job?acquire=s", "", "", 200, "true");
+  wait(25s);
+  http(two, "PUT /v1/kv/job?acquire=t", "", "", 200, "true");
+  http(one, "PUT /v1/session/destroy/s", "", "", 200, "true");
+  const locks::InferredLocks locks = finish();
+  ASSERT_EQ(locks.grants.size(), 2U);
+  EXPECT_FALSE(locks.grants[1].hold.deleted_by);
+}
+
 TEST_F(LocksOverHttp, AnApplicationIsNoStoreWhateverItsPathsAre) {
   lease(connect("app-1", "app-2"), "PUT", "a");
   EXPECT_EQ(log().events.at(0).protocol, Protocol::http);

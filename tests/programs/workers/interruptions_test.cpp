@@ -216,6 +216,31 @@ except TimeoutError:
   EXPECT_EQ(result(outcome, "no-left-lock"), name_of(CheckResult::fail));
 }
 
+TEST_F(InterruptedProgram, AClientIsNotAccusedOfAnAcquireWhoseCommitTimedOut) {
+  scenario.programs.released_locks = {"job"};
+  Fault late = race(timer_race::reply_after);
+  late.targets = {"client-1"};
+  late.when = {.at = WorldTime{} + 2200ms};
+  lines_of(late, R"(
+acquire("job", "PX", 5000)
+say("holds")
+say("releases")
+redis("DEL", "job")
+time.sleep(2 - time.time() % 1)
+wire = connect()
+wire.settimeout(1)
+for line in ("WATCH job", "GET job", "MULTI", f"SET job {me} PX 5000"):
+    call(wire, line)
+time.sleep(0.5)
+try:
+    call(wire, "EXEC")
+except TimeoutError:
+    time.sleep(8)
+)");
+  EXPECT_GE(outcome.record.faults.at(0).to - outcome.record.faults.at(0).from, 1s);
+  EXPECT_EQ(result(outcome, "no-left-lock"), name_of(CheckResult::pass));
+}
+
 TEST_F(InterruptedProgram, AScriptWhoseReplyIsHeldBackTakesEffectBeforeLaterCommands) {
   lines_of(race(timer_race::reply_after), R"(
 def rival():
