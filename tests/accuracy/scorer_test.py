@@ -182,7 +182,8 @@ class Corpus(unittest.TestCase):
     def test_each_wrong_program_states_what_its_cause_must_name(self):
         # The rounds at first sight were labelled with a status, and at most a function.
         ungraded = ("own-locks", "library-bugs", "own-algorithms", "more-algorithms",
-                    "further-algorithms", "field-reports", "more-field-reports")
+                    "further-algorithms", "field-reports", "more-field-reports",
+                    "further-field-reports")
         for case in self.cases:
             if "bug" in case["accepted"] and case["kind"] not in ungraded:
                 self.assertTrue(case["statements"], case["name"])
