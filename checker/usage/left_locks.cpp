@@ -83,9 +83,10 @@ class IdleTimeCheck {
         grace_(grace) {}
 
   std::optional<LeftLock> result() {
-    const bool missed_its_grant =
+    const bool never_saw_the_reply =
         confirmed_by_.answered == never && !is_renewal() && idle_.after == nullptr;
-    if (missed_its_grant || idle_.to > record_.ended_at || !has_given_it_up()) return std::nullopt;
+    if (never_saw_the_reply || idle_.to > record_.ended_at || !has_given_it_up())
+      return std::nullopt;
     const WorldTime since = idle_.from;
     for (const FaultSpan& fault : record_.faults) {
       if (hits_client(fault) && fault.kind != FaultKindId::sigint &&

@@ -95,7 +95,7 @@ std::optional<LeftLock> find_refused_release(const Record& record,
     if (release == nullptr || release->has_effect || release->event->answered == never ||
         !release->event->result.is_ok())
       continue;
-    // Only a race with its own timers leaves a client both its store and its knowledge.
+    // After any other fault, the client may have lost its store or may not know of its hold.
     const auto is_excuse = [&](const FaultSpan& fault) {
       return fault.kind != FaultKindId::timer_race && fault.from <= hold.to + grace;
     };

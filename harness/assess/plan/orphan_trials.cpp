@@ -11,7 +11,7 @@ namespace {
 constexpr Duration downtime_of_holder = 500ms;
 
 /// A node is not restarted while it has orphans, so the other clients must not depend on it.
-bool can_spare_a_client(const Outcome& observed, const Profile& profile) {
+bool others_can_run_without_one_client(const Outcome& observed, const Profile& profile) {
   return observed.scenario.clients > 1 && profile.peers.empty() && !profile.awaits_restart &&
          !profile.has_invariants && !profile.has_callers;
 }
@@ -21,7 +21,7 @@ bool can_spare_a_client(const Outcome& observed, const Profile& profile) {
 std::vector<Trial> orphan_trials(const Outcome& observed, const Profile& profile) {
   const Record& record = observed.record;
   if (!profile.type.is_program || !profile.reports_holds || record.beliefs.empty() ||
-      !can_spare_a_client(observed, profile))
+      !others_can_run_without_one_client(observed, profile))
     return {};
   const Belief& hold = record.beliefs.front();
   const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));

@@ -422,16 +422,15 @@ class ProgramPlan final : public Plan {
     std::uint64_t skipped = 0;
     const ClusterTrials of_cluster(*observed_, profile_, selection_);
     std::vector<std::vector<Trial>> lists = trials_at_points(skipped);
-    const auto after_pause_and_crash = lists.begin() + 2;
-    if (is_cluster_) {
-      // A quick test ends at its first bug, and a worker's own matters more than a server's.
-      const bool has_workers =
-          profile_.reports_holds && cluster_facts_of(options_.base).has_separate_clients();
-      std::ranges::move(of_cluster.of_one_pass(),
-                        std::inserter(lists, has_workers ? after_pause_and_crash : lists.begin()));
-    } else {
-      lists.insert(after_pause_and_crash, slow_runs(*observed_, profile_));
-    }
+    // A quick test ends at its first bug, and a worker's own matters more than a server's.
+    const bool has_workers = is_cluster_ && profile_.reports_holds &&
+                             cluster_facts_of(options_.base).has_separate_clients();
+    constexpr std::ptrdiff_t after_pause_and_crash = 2;
+    std::ranges::move(
+        of_cluster.of_one_pass(),
+        std::inserter(lists, lists.begin() + (has_workers ? after_pause_and_crash : 0)));
+    if (!is_cluster_)
+      lists.insert(lists.begin() + after_pause_and_crash, slow_runs(*observed_, profile_));
     lists.push_back(role_trials(*observed_, crowded_ ? *crowded_ : *observed_, profile_));
     lists.push_back(replica_trials(*observed_, profile_));
     lists.push_back(protocol_trials(*observed_, storms_.emplace(*observed_, profile_, selection_),

@@ -284,6 +284,23 @@ TEST(ProgramPlan, HasNoTrialsForProgramsThatChangeNothing) {
   EXPECT_FALSE(plan->is_complete());
 }
 
+TEST(ProgramPlan, PartitionsPeersAsItDoesTheServersOfACluster) {
+  const auto plan = plan_for_fake();
+  FakeApplication app(counts_under_lock);
+  std::vector<Trial> round = plan->next_round();
+  for (; !plan->is_complete() && !round.empty(); round = plan->next_round()) {
+    for (const Trial& probe : round) {
+      Outcome of_peers = app.run_one(probe.scenario);
+      of_peers.record.cluster.uses_datagrams = true;
+      plan->learn(probe, of_peers);
+    }
+  }
+  const auto is_partition = [](const Trial& one) {
+    return !one.is_storm() && one.conditions.front().id == FaultId::server_partition;
+  };
+  EXPECT_TRUE(std::ranges::any_of(round, is_partition));
+}
+
 TEST(ProgramPlan, ObservesAgainOnlyIfAThreadHasSpun) {
   for (const GiveUpReason reason : {GiveUpReason::other, GiveUpReason::spinning_thread}) {
     const auto plan = plan_for_fake();
