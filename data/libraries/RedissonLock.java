@@ -3,6 +3,7 @@
 // Service: redis
 // Source:  https://github.com/redisson/redisson
 // Claims:  renewed lease
+// Report:  redisson 4.8.0
 import org.redisson.Redisson;
 import org.redisson.config.Config;
 
