@@ -142,6 +142,9 @@ target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES} SQLite::
   ${BROTLI_DECODER_LIBRARY} ${BROTLI_ENCODER_LIBRARY} ${ZSTD_LIBRARY} ${PSL_LIBRARY})
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
   data/services/*.py)
+lockstep_embed(lockstep_deployment hook_files lockstep::hook_files programs/deployment/hooks/*.py)
+lockstep_embed(lockstep_deployment test_adapters lockstep::test_adapters
+  programs/deployment/recorded/adapters/*.py programs/deployment/recorded/adapters/*.cjs)
 
 lockstep_library(engine DEPENDS lockstep::campaign lockstep::harness lockstep::deployment)
 lockstep_uses_headers(lockstep_engine Boost::headers nlohmann_json::nlohmann_json)

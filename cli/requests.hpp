@@ -87,6 +87,7 @@ struct TestRequest {
   std::vector<std::string> targets{};
   std::optional<std::string> findings{};  // the directory of saved findings, or "none"
   bool serializable = false;
+  bool incremental = false;
 };
 struct InitRequest {
   std::string target = ".";  // a directory, a Compose file, a program or a lock

@@ -1,6 +1,7 @@
 #pragma once
 // What further runs have shown about damaged data. Without this, no cause is named for it.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,13 @@ struct DataDifference {
 /// Of the differences of one run.
 constexpr std::size_t most_shown_differences = 3;
 
+/// What became of the usual fixes of a race when experiments applied them.
+struct TriedFixes {
+  std::string unique_key{};       // of an index that works: "(owner_id, name)"
+  bool is_window_enough = false;  // for a lock, or for any other fix that only closes the window
+  std::string isolation_level{};  // the weakest that works
+};
+
 struct Experiment {
   enum class Kind : std::uint8_t {
     race,         // The control runs the same units one after the other.
@@ -44,6 +52,7 @@ struct Experiment {
   /// Somewhere in the window, a rival waited for something else than a row that it writes.
   bool was_rival_blocked = false;
   std::vector<DataDifference> differences{};
+  std::optional<TriedFixes> fixes{};
 };
 
 }  // namespace lockstep

@@ -29,7 +29,8 @@ namespace {
 
 /// A bug of real programs that needs no fault would show under any fault, too.
 bool has_same_cause(const Finding& a, const Finding& b) {
-  if (a.id != b.id || a.race) return false;
+  if (a.race && b.race) return is_same_race(*a.race, *b.race);
+  if (a.id != b.id || a.race || b.race) return false;
   const auto needs_fault = [](const Finding& one) {
     return one.kind == FindingKind::bug && one.run.record.events && !one.run.record.faults.empty();
   };
@@ -47,14 +48,14 @@ std::vector<std::size_t> order_of(const std::vector<Finding>& findings, bool is_
     const bool is_bug = one.kind == FindingKind::bug;
     // The first bug names the result, so it is the simplest, and of those one that damages data.
     // Whoever tests a cluster asks about its failover first.
-    return std::tuple(one.kind, one.accepted, !lacks_margin(one), one.complexity,
-                      is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
-                      one.id != not_serializable_risk,
-                      !is_cluster || one.id != name_of(FaultId::failover),
-                      std::ranges::find(fault_table, one.id, &FaultType::name),
-                      one.margin ? one.margin->safe : INT64_MAX,
-                      one.race ? std::pair(one.race->rank, one.race->position)
-                               : std::pair(RaceRank(), std::uint64_t{0}));
+    return std::tuple(
+        one.kind, one.accepted, !lacks_margin(one), one.complexity,
+        is_bug ? -static_cast<int>(one.diagnosis.severity) : 0, one.id != not_serializable_risk,
+        !is_cluster || one.id != name_of(FaultId::failover),
+        std::ranges::find(fault_table, one.id, &FaultType::name),
+        one.margin ? one.margin->safe : INT64_MAX,
+        one.race ? std::tuple(one.race->rank, one.race->consequences.effect, one.race->position)
+                 : std::tuple(RaceRank(), LaterEffect(), std::uint64_t{0}));
   });
   const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
   // The search for races runs only if the faults show no bug, which another shard cannot know.
@@ -64,8 +65,8 @@ std::vector<std::size_t> order_of(const std::vector<Finding>& findings, bool is_
   for (const std::size_t index : order) {
     const Finding& one = findings[index];
     const auto is_same = [&](std::size_t other) { return has_same_cause(findings[other], one); };
-    if ((!has_bug || one.kind == FindingKind::bug) &&
-        (one.race ? !has_bug_of_trial : std::ranges::none_of(kept, is_same)))
+    if ((!has_bug || one.kind == FindingKind::bug) && !(one.race && has_bug_of_trial) &&
+        std::ranges::none_of(kept, is_same))
       kept.push_back(index);
   }
   return kept;

@@ -11,18 +11,9 @@
 #include "findings/diagnosis/diagnosis.hpp"
 #include "findings/finding_kind.hpp"
 #include "findings/margin.hpp"
-#include "findings/race_rank.hpp"
+#include "findings/race_facts.hpp"
 
 namespace lockstep {
-
-/// What tells one race from the other findings with its identifier.
-struct RaceFacts {
-  std::string requests{};  // "POST /a with POST /b"
-  RaceRank rank{};
-  std::uint64_t position = 0;          // in the plan, which orders the races of one rank
-  std::string accept{};                // the word for --accept; empty for a bug
-  std::optional<std::size_t> saved{};  // which of the saved races it repeats
-};
 
 /// A search makes it, an investigation completes it, and the reports render it.
 struct Finding {

@@ -100,7 +100,10 @@ Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
         "the coverage and the findings are those of a part of the plan: " + missing->text);
   }
   for (const std::size_t index : order_of(findings, false)) {
-    merged.report.findings.push_back(findings[index]);
+    std::optional<RaceFacts>& race = merged.report.findings.emplace_back(findings[index]).race;
+    for (const Finding& other : findings) {
+      if (race && other.race && is_same_race(*race, *other.race)) add_same_race(*race, *other.race);
+    }
     merged.sources.push_back(sources[index]);
   }
   return merged;

@@ -88,6 +88,10 @@ struct TestReport {
   /// The pairs and triples of requests that the search for races has planned and tested.
   std::uint64_t overlaps = 0;
   std::uint64_t tested_overlaps = 0;
+  /// Of the tested ones, those that an earlier test of the same files has settled, and those that
+  /// an incremental test takes as unchanged since a test of other files.
+  std::uint64_t continued_overlaps = 0;
+  std::uint64_t unchanged_overlaps = 0;
   std::uint64_t experiments = 0;  // of that search
   Endpoints endpoints{};          // empty without a recording and an OpenAPI file
   TestLedger ledger{};            // Its untested entries are among the gaps.
@@ -105,6 +109,8 @@ inline constexpr std::pair<const char*, std::uint64_t TestReport::*> summed_coun
     {"skipped_trials", &TestReport::skipped_trials},
     {"overlaps", &TestReport::overlaps},
     {"tested_overlaps", &TestReport::tested_overlaps},
+    {"continued_overlaps", &TestReport::continued_overlaps},
+    {"unchanged_overlaps", &TestReport::unchanged_overlaps},
     {"experiments", &TestReport::experiments}};
 
 struct CoverageCounts {

@@ -156,6 +156,10 @@ foreach(part Suite Visit Choice Login)
   lockstep_script_test(RecordedLoads.GiveTheRacesOfAnApplication/${part} cli 900
     cli/assess/recorded_test.py SLOW $<TARGET_FILE:lockstep> ${part})
 endforeach()
+foreach(part Django Clients Later Start)
+  lockstep_script_test(InProcessTests.AreACheckForEachChange/${part} cli 900
+    cli/assess/in_process_test.py SLOW $<TARGET_FILE:lockstep> ${part})
+endforeach()
 lockstep_script_test(RecordedLoads.LeakNoValueAndLoseNoRequest cli 600
   cli/assess/visit_test.py SLOW $<TARGET_FILE:lockstep>)
 foreach(kind Semaphores ReadWriteLocks Leases Uses JumpsOverAHiddenLease LateRivals SeveralLocks

@@ -24,6 +24,7 @@
 #include "formats/wording/sentences.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/text.hpp"
 #include "reports/text/answer.hpp"
@@ -136,6 +137,7 @@ TextLines error_lines(const Outcome& outcome, const EventLog& log) {
       continue;
     const bool is_output = event.protocol == Protocol::output;
     if (is_output && repeats_an_exit_message(event, outcome)) continue;
+    if (is_output && deployment::has_part(event.text, deployment::warm_up_path)) continue;
     errors.add(fmt::format(
         "{} {}: {}", is_output ? event.client : event.server, is_output ? "printed" : "answered",
         shortened(is_output ? event.shape : event.result.text, longest_dry_quote)));
@@ -145,7 +147,9 @@ TextLines error_lines(const Outcome& outcome, const EventLog& log) {
   for (const Event& event : log.events) {
     const bool has_body = event.protocol == Protocol::http && event.result.is_error() &&
                           !event.result.rows.empty() && !event.result.rows[0][0].bytes.empty();
-    if (!has_body || !statuses.insert(event.shape + event.result.code).second) continue;
+    if (!has_body || event.statement == deployment::warm_up_path ||
+        !statuses.insert(event.shape + event.result.code).second)
+      continue;
     std::string body = event.result.rows[0][0].bytes;
     std::ranges::replace_if(body, [](char c) { return c == '\n' || c == '\r'; }, ' ');
     lines.push_back(fmt::format("{} answered {} with {}: {}", event.server, event.text,

@@ -110,6 +110,7 @@ Checked<TestJob> test_job_of(const TestRequest& typed) {
   job.runs = request.runs;
   job.workers = static_cast<unsigned>(request.workers);
   job.always_compares_data = request.serializable;
+  job.is_incremental = request.incremental;
   job.command = test_command(for_command, job.budget.value_or(usual_model_budget));
   job.command_for_risk = std::bind_front(command_for_risk, request.scenario);
   job.test_of_correction = std::bind_front(test_of_correction, request.scenario);

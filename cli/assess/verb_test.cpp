@@ -79,8 +79,7 @@ void print_copies(std::ostream& out) {
       continue;
     }
     out << node << " started from a copy "
-        << (starts.copies == 1 ? "once" : std::to_string(starts.copies) + " times")
-        << (starts.obstacle.empty() ? "" : ", but " + starts.obstacle) << "\n";
+        << (starts.copies == 1 ? "once" : std::to_string(starts.copies) + " times") << "\n";
   }
 }
 

@@ -21,6 +21,9 @@ OptionGroups bind_test(Request& request) {
                   "Go through the plan once, and stop at the first bug"},
            Option{"--serializable", "", &test.serializable,
                   "Also compare overlapping requests with their serial orders"},
+           Option{"--incremental", "", &test.incremental,
+                  "Race only the requests whose statements or results have changed since the last "
+                  "test, and their rivals"},
            Option{"-f,--faults", "FAULTS", &test.scenario.faults,
                   "Try only these faults (see `lockstep list faults`), or `none`. `saved` repeats "
                   "only a scenario's own run"}

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "cli/scaffold/frameworks.hpp"
+#include "cli/scaffold/in_process_tests.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/config/openapi.hpp"
@@ -59,10 +60,6 @@ std::map<std::string, Words> test_directories(const ProjectTree& tree, const Wor
       directories[parent_of(file)].push_back(file);
   }
   return directories;
-}
-
-bool is_python_test(const std::string& file) {
-  return file.ends_with("_test.py") || (name_of(file).starts_with("test") && file.ends_with(".py"));
 }
 
 bool has_python_client(const std::string& text) {
@@ -155,21 +152,6 @@ void add_go_tests(const ProjectTree& tree, Suites& suites) {
   }
 }
 
-/// The script that names the directory, or else one for such tests, or else `test`.
-std::string npm_test_script(const Variables& scripts, const std::string& directory) {
-  std::pair<int, std::string> best;
-  for (const auto& [name, script] : scripts) {
-    if ((!name.starts_with("test") && !name.starts_with("e2e")) ||
-        has_any(name + script, {"watch", "start-server-and-test", "playwright", "cypress"}))
-      continue;
-    const int rank = !directory.empty() && has_part(script, directory)      ? 3
-                     : has_any(name, {"e2e", "api", "integration", "http"}) ? 2
-                                                                            : int{name == "test"};
-    if (rank > best.first) best = {rank, name};
-  }
-  return best.second;
-}
-
 void add_npm_tests(const ProjectTree& tree, Suites& suites) {
   const Variables scripts = npm_scripts(tree);
   std::map<std::string, HttpTests> by_script;
@@ -244,6 +226,27 @@ void add_postman_tests(const ProjectTree& tree, Suites& suites) {
   }
 }
 
+/// Bruno runs a collection only from its directory, whose own files have the address.
+void add_bruno_tests(const ProjectTree& tree, Suites& suites) {
+  for (const std::string& file : tree.files()) {
+    if (name_of(file) != "bruno.json") continue;
+    const std::string directory = parent_of(file);
+    HttpTests tests;
+    for (const std::string& other : tree.files()) {
+      if (!other.starts_with(joined(directory, "")) || !other.ends_with(".bru")) continue;
+      ++tests.files;
+      read_address(tree.text(other), tests);
+    }
+    std::string tool = installed_tool(tree, "bru");
+    if (tool.empty()) tests.missing_tool = tool = "bru";
+    if (has_part(tool, "/"))
+      tool = std::filesystem::path(tool).lexically_proximate(directory.empty() ? "." : directory);
+    tests.command =
+        (directory.empty() ? "" : "cd " + shell_path(directory) + " && ") + tool + " run";
+    if (tests.files > 0) suites.push_back(std::move(tests));
+  }
+}
+
 /// With --url, Schemathesis ignores the base path in the file.
 void add_schemathesis(const ProjectTree& tree, const std::string& openapi, Suites& suites) {
   const auto operations = deployment::read_openapi(tree.root() / openapi);
@@ -256,14 +259,32 @@ void add_schemathesis(const ProjectTree& tree, const std::string& openapi, Suite
 
 }  // namespace
 
+bool is_python_test(const std::string& file) {
+  return file.ends_with("_test.py") || (name_of(file).starts_with("test") && file.ends_with(".py"));
+}
+
+std::string npm_test_script(const Variables& scripts, const std::string& directory) {
+  std::pair<int, std::string> best;
+  for (const auto& [name, script] : scripts) {
+    if ((!name.starts_with("test") && !name.starts_with("e2e")) ||
+        has_any(name + script, {"watch", "start-server-and-test", "playwright", "cypress"}))
+      continue;
+    const int rank = !directory.empty() && has_part(script, directory)      ? 3
+                     : has_any(name, {"e2e", "api", "integration", "http"}) ? 2
+                                                                            : int{name == "test"};
+    if (rank > best.first) best = {rank, name};
+  }
+  return best.second;
+}
+
 std::vector<HttpTests> find_http_tests(const ProjectTree& tree, const std::string& openapi) {
   Suites suites;
-  for (const auto add :
-       {add_python_tests, add_go_tests, add_npm_tests, add_hurl_tests, add_postman_tests})
+  for (const auto add : {add_python_tests, add_go_tests, add_npm_tests, add_hurl_tests,
+                         add_postman_tests, add_bruno_tests, add_in_process_tests})
     add(tree, suites);
   add_schemathesis(tree, openapi, suites);
   std::ranges::stable_sort(suites, std::greater(), [](const HttpTests& tests) {
-    return std::pair(tests.missing_tool.empty(), tests.files);
+    return std::tuple(tests.missing_tool.empty(), !tests.is_in_process, tests.files);
   });
   return suites;
 }

@@ -1,6 +1,5 @@
 #pragma once
-// Finds the tests that send real HTTP requests to a running server. Tests that call the application
-// in their own process are no load.
+// Finds the tests that can be a load, and their commands.
 
 #include <cstdint>
 #include <string>
@@ -19,12 +18,18 @@ struct HttpTests {
   std::string missing_tool{};  // empty if the command can run
   std::uint16_t port = 0;      // in their local URLs
   std::size_t files = 0;
+  std::size_t all_files = 0;  // of its kind, if the command runs only some
+  bool is_in_process = false;
 
   bool takes_address() const { return !options.empty() || !variables.empty(); }
 };
 
-/// The best come first: those that can run, and then those with the most files. `openapi` may be
-/// empty.
+bool is_python_test(const std::string& file);
+/// The script that names the directory, or else one for such tests, or else `test`.
+std::string npm_test_script(const Variables& scripts, const std::string& directory);
+
+/// The best come first: those that can run, those that use a running server, and those with the
+/// most files. `openapi` may be empty.
 std::vector<HttpTests> find_http_tests(const ProjectTree& tree, const std::string& openapi);
 
 }  // namespace lockstep::drafting

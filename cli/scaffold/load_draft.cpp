@@ -40,7 +40,12 @@ DraftLoad load_of_tests(const HttpTests& tests, std::uint16_t port) {
                  "these tests send HTTP requests to a running server", tests.variables,
                  tests.credentials};
   for (auto& [name, value] : load.variables) value = deployment::fill_in(value, address);
-  if (!tests.takes_address() && tests.port != port) {
+  if (tests.is_in_process) {
+    load.guess = "these tests use a test client";
+    if (tests.files < tests.all_files)
+      load.guess += fmt::format(". They are {} of {} such files, so add more later", tests.files,
+                                tests.all_files);
+  } else if (!tests.takes_address() && tests.port != port) {
     load.guess =
         fmt::format("these tests use port {}, but the application has {}", tests.port, port);
     load.can_run = false;

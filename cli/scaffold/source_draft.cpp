@@ -50,6 +50,11 @@ const ServiceKind* kind_in_words(const Words& parts, AppDraft& draft) {
   return is_database || parts == Words{"DSN"} ? main_database(draft) : nullptr;
 }
 
+bool names_database_product(const std::string& variable) {
+  return has_any("_" + variable + "_",
+                 {"_DB_TYPE_", "_DB_DIALECT_", "_DATABASE_TYPE_", "_DATABASE_DIALECT_"});
+}
+
 /// Chooses the variables that the draft sets besides those of the env file.
 class VariableDraft {
  public:
@@ -70,6 +75,7 @@ class VariableDraft {
       const ServiceKind* const kind = kind_in_words(deployment::split_at(name, '_'), draft_);
       if (kind != nullptr && !is_connected(*kind)) add_url(name, false);
     }
+    add_database_choice();
     add_hard_coded_settings();
     for (const std::string& name : project_.hints.variables) add_usual(name);
     for (const auto& [name, value] : project_.variables) add_usual(name);
@@ -159,6 +165,25 @@ class VariableDraft {
     if (value.empty()) return;
     set_default(name, value, read);
     connected_.push_back(kind->protocol);
+  }
+
+  /// Without such a variable, many applications use SQLite.
+  void add_database_choice() {
+    const ServiceKind* const kind = main_database(draft_);
+    if (kind == nullptr || !is_sql(*kind)) return;
+    const auto choose = [&](const std::string& name, const std::string& value) {
+      const std::string* const given = deployment::value_in(project_.variables, name);
+      if (given == nullptr || sql_kind_in(*given).empty())
+        set(name, value, "this selects the database");
+    };
+    for (const auto& [name, value] : project_.hints.database_choices) {
+      if (project_.hints.variables.contains(name) &&
+          deployment::find_service_kind(sql_kind_in(value))->protocol == kind->protocol)
+        choose(name, value);
+    }
+    for (const std::string& name : project_.hints.variables) {
+      if (names_database_product(name)) choose(name, kind->names.front());
+    }
   }
 
   /// The service gets the user and the database that the code expects. It needs no password.

@@ -48,6 +48,12 @@ void add_matches(const std::string& line, const std::regex& pattern, std::set<st
     found.insert(at->str(1));
 }
 
+void set_port(const std::string& digits, SourceHints& hints) {
+  const auto port = deployment::number_in<std::uint16_t>(digits).value_or(0);
+  if (std::ranges::count(deployment::service_kinds(), port, &deployment::ServiceKind::port) == 0)
+    hints.port = port;
+}
+
 /// Settings that are not read by a call with "env" in its name.
 void scan_settings(const std::string& line, bool has_settings_class, SourceHints& hints) {
   static const std::regex quoted(R"(["'`]((?:[A-Z0-9_]+_)?(?:URL|URI|DSN))["'`,])");
@@ -61,7 +67,18 @@ void scan_settings(const std::string& line, bool has_settings_class, SourceHints
   if (has_part(line, "UR") || has_part(line, "DSN")) add_matches(line, quoted, hints.quoted_names);
   if (has_part(line, "config(")) add_matches(line, decouple, hints.variables);
   if (has_settings_class) add_matches(deployment::in_upper_case(line), field, hints.variables);
+  static const std::regex tag(R"(\benv:"([A-Z][A-Z0-9_]+))");
+  static const std::regex choice(
+      R"(([A-Z][A-Z0-9_]+)["']?[)\]]? *(?:===?|in) *[\[(]?["'](postgres\w*|mysql|mariadb)["'])");
+  static const std::regex default_port(R"(^Port +\w+ +`.*\b(?:default|envDefault):"(\d{4,5})\")");
   std::smatch match;
+  if (has_part(line, "env:\"")) add_matches(line, tag, hints.variables);
+  if ((has_part(line, "postgres") || has_part(line, "mysql") || has_part(line, "mariadb")) &&
+      std::regex_search(line, match, choice))
+    hints.database_choices.emplace(match.str(1), match.str(2));
+  // A setting outranks an address in the code, which may be that of a profiler.
+  if (line.starts_with("Port ") && std::regex_search(line, match, default_port))
+    return set_port(match.str(1), hints);
   if (hints.sql_url.empty() && has_part(line, "://") && std::regex_search(line, match, url))
     hints.sql_url = match.str(1);
   // The pattern is slow, and most lines have no number of four digits.
@@ -69,9 +86,7 @@ void scan_settings(const std::string& line, bool has_settings_class, SourceHints
   if (hints.port != 0 || std::search_n(line.begin(), line.end(), 4, '0', is_digit) == line.end() ||
       !std::regex_search(line, match, listen))
     return;
-  const auto port = deployment::number_in<std::uint16_t>(match.str(1)).value_or(0);
-  if (std::ranges::count(deployment::service_kinds(), port, &deployment::ServiceKind::port) == 0)
-    hints.port = port;
+  set_port(match.str(1), hints);
 }
 
 void scan_source_file(const fs::path& file, SourceHints& hints) {

@@ -41,7 +41,8 @@ std::optional<std::string> recording_problem(const RecordingNotes& notes) {
 
 DryRun dry_run(const TestJob& typed, JobObserver& observer) {
   TestProgress progress(observer, longest_test);
-  const TestJob job = with_recorded_loads(with_warm_up(typed, nullptr), progress, nullptr);
+  RaceCache cache(typed);
+  const TestJob job = with_recorded_loads(with_warm_up(typed, nullptr), progress, cache, nullptr);
   const std::unique_ptr<assess::Plan> plan = assess::plan_for_programs(job.options, job.selection);
   const assess::Trial probe = plan->next_round().front();
   const assess::TrialRun observed = assess::run_trial(probe, job.bounds);

@@ -9,14 +9,43 @@
 #include "findings/ledger_gaps.hpp"
 #include "programs/deployment/config/openapi.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/text.hpp"
 
 namespace lockstep {
 namespace {
 
+/// Many files leave out the path below which the application serves them. It is the beginning of an
+/// endpoint with which more of the endpoints fit than without it.
+void add_base_path(const Endpoints& endpoints, std::vector<deployment::ApiOperation>& operations) {
+  const auto with_base = [&](const std::string& base) {
+    std::vector<deployment::ApiOperation> moved = operations;
+    for (deployment::ApiOperation& one : moved) one.bases = {base};
+    return moved;
+  };
+  const auto count_reached = [&](const std::vector<deployment::ApiOperation>& all) {
+    return std::ranges::count_if(all, [&](const deployment::ApiOperation& one) {
+      return std::ranges::any_of(std::views::keys(endpoints),
+                                 std::bind_front(&deployment::ApiOperation::serves, &one));
+    });
+  };
+  std::set<std::string> bases;
+  for (const std::string& endpoint : std::views::keys(endpoints)) {
+    const std::string path = deployment::split_once(endpoint, ' ').second;
+    for (std::size_t end = path.find('/', 1); end < path.find('{'); end = path.find('/', end + 1))
+      bases.insert(path.substr(0, end));
+  }
+  std::pair<std::ptrdiff_t, std::string> best(count_reached(operations), "");
+  for (const std::string& base : bases) {
+    if (const auto count = count_reached(with_base(base)); count > best.first) best = {count, base};
+  }
+  for (deployment::ApiOperation& one : operations) one.bases.push_back(best.second);
+}
+
 /// /users/me wins over /users/{id}, as the specification's "Paths Object" demands.
 void add_unreached(const std::string& file, Endpoints& endpoints) {
-  const auto operations = deployment::read_openapi(file);
+  auto operations = deployment::read_openapi(file);
   if (!operations) return;
+  add_base_path(endpoints, *operations);
   std::set<const deployment::ApiOperation*> reached;
   for (const std::string& endpoint : std::views::keys(endpoints)) {
     const auto rank = [&](const deployment::ApiOperation& one) {

@@ -16,6 +16,7 @@
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/recorded/entered_values.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
+#include "programs/deployment/services/unused_database.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep {
@@ -36,8 +37,10 @@ std::shared_ptr<const Deployment> deployment_with_recordings(const Scenario& sce
 
 class RecordingPreparation {
  public:
-  RecordingPreparation(TestJob& job, const Deployment& deployment, TestProgress& progress)
-      : job_(job),
+  RecordingPreparation(TestJob& job, const Deployment& deployment, TestProgress& progress,
+                       RaceCache& cache)
+      : cache_(cache),
+        job_(job),
         notes_(job.recording),
         deployment_(deployment),
         progress_(progress),
@@ -61,8 +64,14 @@ class RecordingPreparation {
     busy_->scenario.programs.only_loads.clear();
     directed::FreshRuns fresh = assess::fresh_runs(job_.bounds);
     directed::Replay replay(*busy_, fresh);
+    replay.history = take_history();
+    replay.known_states = cache_.states;
     RecordedRequests chosen = chosen_requests(all_, deployment_, replay, progress_, notes_);
-    if (!replay.obstacle.empty())
+    cache_.states = std::move(replay.known_states);
+    cache_.save_states();
+    if (replay.ignores_sql_servers && !replay.obstacle.empty()) {
+      add_gap(replay.obstacle, deployment::advice_for_unused_database);
+    } else if (!replay.obstacle.empty())
       add_gap("the recorded requests could not be replayed",
               "Fix this problem: " + without_entered_values(replay.obstacle, deployment_) + ".");
     notes_.lines.push_back(
@@ -87,6 +96,34 @@ class RecordingPreparation {
     scenario.programs.checks_all_waiters = true;
     return run(scenario,
                {.judge = false, .event_limit = job_.bounds.events, .check_cpu_time = false});
+  }
+
+  /// The request of a test comes with the one before it as its need. A visit undoes nothing.
+  directed::RequestHistory take_history() {
+    directed::RequestHistory history;
+    for (RecordedRequest& request : all_) {
+      const bool is_of_visit = deployment_.loads[request.recording - 1].source->tests.empty();
+      const LoadNumbers previous = std::exchange(request.needs, {});
+      history.add(request.number, is_of_visit        ? request.number
+                                  : previous.empty() ? 0
+                                                     : previous.front());
+    }
+    return history;
+  }
+
+  /// Tests with a database of their own, such as SQLite in memory, have fixtures that nobody sees.
+  void note_unseen_fixtures(const EventLog& log) {
+    const deployment::NodeGroup* const database = deployment::sql_service_of(deployment_);
+    const auto is_of_tests = [&](const Event& event) {
+      return !log.is_from_application(event) && event.name != "OPTIONS" &&
+             (is_sql(event.protocol) || event.protocol == Protocol::http);
+    };
+    if (database == nullptr || std::ranges::any_of(log.events, is_of_tests)) return;
+    notes_.warnings.push_back(
+        fmt::format("the tests never connected to {}, so their fixtures and their cleanup are not "
+                    "replayed. Let "
+                    "them use that server, for example with the load's `env`",
+                    database->name));
   }
 
   /// If the programs do not start, the test's own first run says why.
@@ -119,8 +156,8 @@ class RecordingPreparation {
     const bool was_simulated =
         outcome.gave_up.empty() || outcome.gave_up_because == GiveUpReason::nothing_to_check;
     const std::string ending = has_ended       ? tests.first_reply
-                               : was_simulated ? "did not exit (is the runner in watch mode?)"
-                                               : "could not be simulated: " + outcome.gave_up;
+                               : was_simulated ? "did not exit"
+                                               : "was stopped: " + outcome.gave_up;
     const std::size_t first = deployment_.loads.size() + 1 + all_.size() -
                               deployment::recorded_requests_of(deployment_).size();
     std::ranges::move(deployment::renumbered(requests, first), std::back_inserter(all_));
@@ -129,10 +166,11 @@ class RecordingPreparation {
       return add_gap(
           fmt::format("the tests sent no HTTP request to {}", tests.group),
           fmt::format(
-              "Their command {}. They must send their requests to http://localhost:{}, and not "
-              "call the application within their own process.",
+              "Their command {}. They must send requests to http://localhost:{}, or use the test "
+              "client of Django, Flask, FastAPI or supertest.",
               ending, deployment_.find(tests.group)->ready.port));
     }
+    note_unseen_fixtures(*outcome.record.events);
     if (!has_ended) add_gap("the tests did not run to their end", fmt::format("They {}.", ending));
     if (!tests.has_succeeded) {
       notes_.failed_tests.insert(load + 1);
@@ -144,6 +182,7 @@ class RecordingPreparation {
     busy_ = std::move(outcome);
   }
 
+  RaceCache& cache_;
   const TestJob& job_;
   RecordingNotes& notes_;
   const Deployment& deployment_;
@@ -180,7 +219,7 @@ std::optional<UnreadableRecording> unreadable_recording_of(const TestJob& job) {
   return std::nullopt;
 }
 
-TestJob with_recorded_loads(TestJob job, TestProgress& progress,
+TestJob with_recorded_loads(TestJob job, TestProgress& progress, RaceCache& cache,
                             std::function<bool()> should_stop) {
   Scenario& base = job.options.base;
   if (!runs_deployment(base) || base.programs.recorded) return job;
@@ -198,12 +237,12 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress,
     return job;
   }
   const CancellationScope scope(std::move(should_stop));
-  const RecordedLoads loads = job.has_only_saved_runs
-                                  ? RecordedLoads()
-                                  : RecordingPreparation(job, *deployment, progress).prepare();
+  const RecordedLoads loads =
+      job.has_only_saved_runs ? RecordedLoads()
+                              : RecordingPreparation(job, *deployment, progress, cache).prepare();
   if (CancellationScope::is_cancelled()) {
     job.recording = {.gaps = {{GapKind::out_of_time, "the test ended while it recorded its load",
-                               "Give it more time, or record fewer tests."}}};
+                               "Test again, which continues the analysis, or give it more time."}}};
   }
   base.programs.recorded = SharedLoads(deployment::sealed(loads, *deployment));
   if (!deployment->duration && !job.has_given_duration)

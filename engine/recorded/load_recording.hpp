@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "engine/test/race_cache.hpp"
 #include "engine/test/test_job.hpp"
 #include "engine/test/test_progress.hpp"
 
@@ -16,7 +17,8 @@ struct UnreadableRecording {
 std::optional<UnreadableRecording> unreadable_recording_of(const TestJob& job);
 
 /// Runs the tests, replays the recordings, and sets ProgramRun::recorded and TestJob::recording.
-TestJob with_recorded_loads(TestJob job, TestProgress& progress, std::function<bool()> should_stop);
+TestJob with_recorded_loads(TestJob job, TestProgress& progress, RaceCache& cache,
+                            std::function<bool()> should_stop);
 
 /// A directed run keeps only the recorded requests that it sends.
 Scenario with_needed_requests(Scenario scenario);

@@ -28,11 +28,13 @@ struct CookieHistory {
 
 void add_session_hints(const RecordedRequests& requests,
                        const std::vector<directed::ReplayedRequest>& replayed,
-                       directed::NeedHints& hints) {
+                       const directed::RequestHistory& history, directed::NeedHints& hints) {
   std::map<std::size_t, std::map<std::string, CookieHistory>> jars;  // by visitor
   for (std::size_t i = 0; i < requests.size(); ++i) {
     const std::size_t number = requests[i].number;
     std::map<std::string, CookieHistory>& jar = jars[requests[i].visitor];
+    std::erase_if(
+        jar, [&](const auto& one) { return !history.precedes(one.second.latest_changer, number); });
     for (const auto& [name, cookie] : jar) {
       const std::size_t source =
           cookie.changes > most_values_of_session_id ? cookie.first_setter : cookie.latest_changer;
@@ -48,18 +50,38 @@ void add_session_hints(const RecordedRequests& requests,
   }
 }
 
+/// The statements between two requests are one test's fixtures, apart from those that clean up
+/// after the test before.
+void add_fixtures(const RecordedRequests& requests,
+                  const std::vector<directed::ReplayedRequest>& replayed,
+                  const directed::RequestHistory& history, directed::NeedHints& hints) {
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    if (requests[i].is_http()) continue;
+    const std::size_t number = requests[i].number;
+    const bool continues = hints.fixtures.contains(number - 1) &&
+                           history.precedes(number - 1, number) &&
+                           replayed[i - 1].empties_table == replayed[i].empties_table;
+    hints.fixtures[number] = continues ? hints.fixtures.at(number - 1) : number;
+  }
+}
+
 }  // namespace
 
 directed::NeedHints need_hints_of(const RecordedRequests& requests,
-                                  const std::vector<directed::ReplayedRequest>& replayed) {
+                                  const std::vector<directed::ReplayedRequest>& replayed,
+                                  const directed::RequestHistory& history) {
   directed::NeedHints hints;
-  add_session_hints(requests, replayed, hints);
+  add_session_hints(requests, replayed, history, hints);
+  add_fixtures(requests, replayed, history, hints);
   std::map<std::string, std::size_t> creators;  // by the values that they have sent
   for (std::size_t i = 0; i < requests.size(); ++i) {
     const RecordedRequest& request = requests[i];
     for (const ResponseLink& link : request.links) {
       if (link.source != 0) hints.certain[request.number].push_back(link.source);
     }
+    if (i > 0 && !history.precedes(requests[i - 1].number, request.number))
+      std::erase_if(creators,
+                    [&](const auto& one) { return !history.precedes(one.second, request.number); });
     LoadNumbers& likely = hints.likely[request.number];
     const bool writes = replayed[i].has_changed_data();
     for (const RequestValue& value : deployment::values_of(request)) {

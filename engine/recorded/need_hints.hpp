@@ -8,6 +8,7 @@ namespace lockstep {
 
 /// `replayed` has one item for each request.
 directed::NeedHints need_hints_of(const RecordedRequests& requests,
-                                  const std::vector<directed::ReplayedRequest>& replayed);
+                                  const std::vector<directed::ReplayedRequest>& replayed,
+                                  const directed::RequestHistory& history);
 
 }  // namespace lockstep

@@ -6,6 +6,7 @@
 #include <array>
 #include <map>
 
+#include "core/cut.hpp"
 #include "formats/text/unicode.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -68,6 +69,8 @@ RecordedPages recorded_pages_of(const RecordedRequests& requests) {
 ReplayDifference difference_of(const RecordedRequest& request, const ReplayedRequest& replayed,
                                const RecordedPages& pages) {
   const std::string& status = replayed.summary.status;
+  if (!request.is_http() && !replayed.summary.has_succeeded)
+    return {DifferenceKind::status, "the error \"" + cut(replayed.error, 120) + '"'};
   if (!has_recorded_status(request, replayed.summary))
     return {DifferenceKind::status, other_status_text(request, status)};
   const bool is_other_outcome = request.status >= 400 && status != std::to_string(request.status);

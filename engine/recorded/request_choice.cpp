@@ -12,6 +12,7 @@
 #include "engine/recorded/request_names.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/wording/plain.hpp"
+#include "programs/deployment/services/unused_database.hpp"
 
 namespace lockstep {
 namespace {
@@ -50,10 +51,15 @@ class RequestChoice {
   bool find_states() {
     send_all();
     if (replayed_.empty()) return false;
+    if (const deployment::NodeGroup* const database = deployment::sql_service_of(deployment_);
+        database != nullptr && replay_.ignores_sql_servers) {
+      replay_.obstacle = deployment::never_connected_to(*database);
+      return false;
+    }
     name_requests(all_, replayed_);
     for (std::size_t i = 0; i < all_.size(); ++i)
       all_[i].changes.assign(replayed_[i].changed.begin(), replayed_[i].changed.end());
-    recording_.hints = need_hints_of(all_, replayed_);
+    recording_.hints = need_hints_of(all_, replayed_, replay_.history);
     note_differences();
     cases_ = cases_to_race();
     search_cases();

@@ -13,8 +13,10 @@ namespace {
 
 using ReplayedRequests = std::vector<directed::ReplayedRequest>;
 
-/// A segment of a path is an ID if the statements select by it, and other requests have another
-/// one in its place.
+constexpr std::size_t shortest_key_in_path = 16;
+
+/// A segment of a path is an ID if the statements select by it, and it is as long as a key, or
+/// other requests have another one in its place.
 void name_paths(RecordedRequests& requests, const ReplayedRequests& replayed) {
   const auto for_each_segment = [&](const auto& visit) {
     for (std::size_t i = 0; i < requests.size(); ++i) {
@@ -30,7 +32,8 @@ void name_paths(RecordedRequests& requests, const ReplayedRequests& replayed) {
   });
   std::vector<deployment::Words> own_ids(requests.size());
   for_each_segment([&](std::size_t i, const std::string& place, const std::string& value) {
-    if (ids[place].size() > 1 && ids[place].contains(value)) own_ids[i].push_back(value);
+    const bool is_id = ids[place].size() > 1 || value.size() >= shortest_key_in_path;
+    if (is_id && ids[place].contains(value)) own_ids[i].push_back(value);
   });
   for (std::size_t i = 0; i < requests.size(); ++i)
     requests[i].name = deployment::endpoint_of(requests[i], own_ids[i]);

@@ -4,14 +4,13 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "core/cancellation.hpp"
 #include "coverage_hooks.hpp"
 #include "formats/wording/plain.hpp"
 #include "harness/run.hpp"
-#include "programs/cache_directory.hpp"
+#include "programs/deployment/hooks/language_hooks.hpp"
 
 namespace lockstep {
 namespace {
@@ -33,19 +32,6 @@ std::string ranges_of(const std::vector<int>& lines, const std::set<int>& code) 
     ranges.emplace_back("and more");
   }
   return fmt::to_string(fmt::join(ranges, ", "));
-}
-
-/// Other tests may use these files right now, so they are written only if they differ.
-std::vector<std::string> variables_of_hooks() {
-  const std::filesystem::path directory = programs::cache_directory("coverage");
-  for (const auto& [name, text] : {std::pair("sitecustomize.py", coverage_hooks::sitecustomize_py),
-                                   std::pair("coverage.mjs", coverage_hooks::node_coverage_mjs)}) {
-    std::ostringstream stored;
-    stored << std::ifstream(directory / name).rdbuf();
-    if (stored.str() != text) std::ofstream(directory / name) << text;
-  }
-  return {"PYTHONPATH=" + directory.string(),
-          fmt::format("NODE_OPTIONS=--import \"{}\"", (directory / "coverage.mjs").string())};
 }
 
 }  // namespace
@@ -99,7 +85,9 @@ Fact LineCoverage::fact(std::size_t runs, const std::string& directory) const {
 Fact measure_line_coverage(const std::vector<Scenario>& runs, const Bounds& bounds,
                            WorkerPool& pool, const std::function<bool()>& should_stop) {
   if (runs.empty()) return {};
-  const std::vector<std::string> variables = variables_of_hooks();
+  const std::vector<std::string> variables =
+      deployment::variables_of({"coverage", coverage_hooks::python_coverage_py,
+                                coverage_hooks::node_coverage_mjs, "coverage.mjs"});
   LineCoverage coverage;
   std::size_t made = 0;
   while (made == 0 || (made < runs.size() && coverage.is_open())) {

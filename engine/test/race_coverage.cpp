@@ -81,6 +81,8 @@ void report_races(const TestedRaces& races, const TestJob& job, const assess::Fi
   report.experiments = races.result.experiments;
   report.overlaps = races.result.planned_races;
   report.tested_overlaps = races.result.tested_races;
+  (races.is_incremental ? report.unchanged_overlaps : report.continued_overlaps) =
+      races.result.earlier_races;
   std::ranges::copy(races.gaps, std::back_inserter(report.gaps));
   const char* const name = races.options.compares_data ? assess::overlapping_requests
                                                        : assess::overlaps_under_invariants;
@@ -99,11 +101,11 @@ void report_races(const TestedRaces& races, const TestJob& job, const assess::Fi
                                      : "the test ended before it had found the cause");
   }
   if (!races.result.sign_of_memory.empty()) {
-    report.warnings.push_back(
-        fmt::format("{} took another course after its data was undone, so the programs may keep "
-                    "data in memory. "
-                    "They started afresh for each experiment, which is much slower",
-                    races.result.sign_of_memory));
+    report.warnings.push_back(fmt::format(
+        "{} took another course after its data was undone, so the programs may keep "
+        "data in memory. "
+        "They started afresh for each experiment that could depend on it, which is much slower",
+        races.result.sign_of_memory));
   }
   report_saved_comparisons(races, job, report);
 }

@@ -30,19 +30,6 @@ void add_serializable_verdict(Outcome& run) {
   verdict.at = run.record.ended_at;
 }
 
-/// Reading the stacks takes several runs, which are wasted on a program whose stacks show nothing.
-bool has_frames(const Outcome& run) {
-  return std::ranges::any_of(std::views::values(run.stacks), [](const CallStack& stack) {
-    return !stack.frames.empty() || !stack.installed.empty();
-  });
-}
-
-/// Today's recording has other numbers for its loads, so the finding itself names its requests.
-directed::SavedRace race_of(const SavedRunOfTest& saved) {
-  const bool is_recorded = static_cast<bool>(saved.trial.scenario.programs.recorded);
-  return {saved.trial.scenario, is_recorded ? directed::race_named_in(saved.notes.race) : ""};
-}
-
 bool is_due(const TestedRaces& races, const TestJob& job, const assess::Findings& findings) {
   if (!races.has_requests || !findings.first_run->record.cluster.groups.empty()) return false;
   if (!findings.first_run->gave_up.empty() && !races.is_only_check) return false;
@@ -64,8 +51,11 @@ void diagnose_race(Finding& finding, const TestJob& job, const assess::LockType&
   finding.reason = reason.value_or("");
   RaceFacts& race = *finding.race;
   if (race.saved) finding.saved = job.saved_comparisons[*race.saved].path;
-  race.accept = fmt::format("{}:{}", finding.id, directed::accepted_entry_of(finding));
+  race.accept = fmt::format("{}:{}", finding.id, accepted_entry_of(race));
   finding.diagnosis.differences = std::exchange(finding.diagnosis, diagnosis).differences;
+  const std::shared_ptr<const Experiment>& experiment = finding.run.experiment;
+  finding.diagnosis.fix.verified =
+      experiment && experiment->fixes && !experiment->fixes->unique_key.empty();
   std::string& fix = finding.diagnosis.fix.text;
   fix += fmt::format("{}If the difference is harmless, add --accept {}.", fix.empty() ? "" : " ",
                      shell_word(race.accept));
@@ -104,18 +94,21 @@ TestedRaces races_before_search(const TestJob& job, const assess::Findings& find
 }
 
 void search_races(TestedRaces& races, const TestJob& job, const assess::Findings& findings,
-                  WorkerPool& pool, TestProgress& progress) {
+                  const RaceCache& cache, WorkerPool& pool, TestProgress& progress) {
   races.has_run = is_due(races, job, findings);
   if (!races.has_run) return;
   const TestProgress::Phase phase(progress, "recording the requests");
   directed::RaceOptions options = races.options;
-  std::ranges::transform(job.saved_comparisons, std::back_inserter(options.saved), race_of);
+  for (const SavedRunOfTest& saved : job.saved_comparisons)
+    options.saved.push_back(saved.trial.scenario);
+  options.settled = cache.races;
   options.pool = &pool;
   options.run_traced = [&job](const Scenario& scenario) {
     return assess::run_traced(scenario, job.bounds);
   };
   options.on_progress = [&](const directed::RaceProgress& now) { progress.update(now); };
   options.on_finding = [&](const Finding& race) {
+    if (races.options.on_finding) races.options.on_finding(race);
     const std::string& name = race.race->requests;
     progress.note_race(race.kind, name);
     progress.announce(fmt::format("{} found: {} ({})", is_bug(race) ? "BUG" : "RISK", name,
@@ -124,6 +117,8 @@ void search_races(TestedRaces& races, const TestJob& job, const assess::Findings
   directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
   races.result = directed::find_races(*findings.first_run, options, fresh);
   progress.update(directed::RaceProgress());
+  if (races.result.planned_races > 0) cache.save(races.result.settled, !races.result.was_cut_short);
+  races.is_incremental = cache.has_other_files;
   const assess::ComparisonScope scope{
       races.is_only_check,
       races.options.compares_data,
@@ -144,18 +139,25 @@ void search_races(TestedRaces& races, const TestJob& job, const assess::Findings
 std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,
                                    const assess::LockType& type, WorkerPool& pool) {
   const std::function<bool()> should_stop = CancellationScope::of_this_thread();
-  const auto add_lines = [&](std::size_t i) {
-    const CancellationScope scope(should_stop);
-    if (!CancellationScope::is_cancelled())
-      find_source_lines(races.result.findings[i].run, job.bounds);
+  std::vector<Finding>& found = races.result.findings;
+  const auto for_each_finding = [&](const std::function<void(Finding&)>& work) {
+    pool.for_each(found.size(), [&](std::size_t i) {
+      const CancellationScope scope(should_stop);
+      work(found[i]);
+    });
   };
-  for (Finding& race : races.result.findings) {
+  directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
+  for_each_finding([&](Finding& race) {
+    if (!is_bug(race)) directed::examine_race(race, *races.result.recorded, fresh);
+  });
+  for (Finding& race : found) {
     if (!is_bug(race)) add_serializable_verdict(race.run);
   }
-  if (!races.result.findings.empty()) add_lines(0);
-  if (!races.result.findings.empty() && job.shows_every_cause &&
-      has_frames(races.result.findings[0].run))
-    pool.for_each(races.result.findings.size() - 1, [&](std::size_t i) { add_lines(i + 1); });
+  const Finding* const first = found.empty() ? nullptr : &found[order_of(found, false).front()];
+  for_each_finding([&](Finding& race) {
+    if ((&race == first || job.shows_every_cause) && !CancellationScope::is_cancelled())
+      find_source_lines(race.run, job.bounds);
+  });
   for (Finding& race : races.result.findings) {
     races.lacks_cause |= !race.run.experiment && races.result.was_cut_short;
     diagnose_race(race, job, type);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/test/race_cache.hpp"
 #include "engine/test/test_job.hpp"
 #include "engine/test/test_progress.hpp"
 #include "findings/test_report.hpp"
@@ -22,6 +23,7 @@ struct TestedRaces {
   bool has_requests = false;   // and nothing makes a further search useless
   bool is_only_check = false;  // The target has no invariant and no lock.
   bool accepts_all = false;
+  bool is_incremental = false;  // Its earlier races are those of other files.
   bool has_run = false;
   bool has_result = false;
   bool has_bug = false;
@@ -35,7 +37,7 @@ TestedRaces races_before_search(const TestJob& job, const assess::Findings& find
 
 /// Does nothing unless the application has a load, and the search for faults has found no bug.
 void search_races(TestedRaces& races, const TestJob& job, const assess::Findings& findings,
-                  WorkerPool& pool, TestProgress& progress);
+                  const RaceCache& cache, WorkerPool& pool, TestProgress& progress);
 
 /// Explains the findings, and removes them from `races`.
 std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,

@@ -51,6 +51,7 @@ struct TestJob {
   assess::FaultSelection selection{};
   std::vector<assess::RequestedFault> requested_faults{};
   bool always_compares_data = false;  // with the serial orders, even if there are invariants
+  bool is_incremental = false;
   Acceptance accepted{};
 
   Bounds bounds{};

@@ -130,8 +130,8 @@ std::string TestProgress::line() const {
   std::string text = fmt::format("{}, {}, {}", counted(runs, "run"), count(FindingKind::bug),
                                  count(FindingKind::risk));
   if (races_.planned > 0) {
-    text +=
-        fmt::format(", {} of about {} experiments", grouped(races_.done), grouped(races_.planned));
+    text += fmt::format(", {} of {}", grouped(races_.tested_races),
+                        counted(races_.planned_races, "overlap"));
     if (races_.done == 0) return text;
     const Duration each = (Clock::now() - races_began_) / races_.done;
     return text + ", " +

@@ -33,6 +33,7 @@ using Clock = std::chrono::steady_clock;
 // Shares of an explicit budget. The rest is for ending the runs, and for the reports.
 constexpr std::int64_t search_percent = 95;
 constexpr std::int64_t search_percent_with_findings = 70;
+constexpr std::int64_t race_percent_with_findings = 80;
 constexpr std::int64_t shrink_percent = 87;
 constexpr std::int64_t explain_percent = 100;
 
@@ -56,6 +57,7 @@ class TestRun {
       : is_quiet_(!observer.wants_progress()),
         is_interrupted_(observer.interrupted()),
         progress_(observer, job.budget.value_or(longest_test)),
+        cache_(job),
         job_(prepared(job)),
         plan_(plan_for(job_)),
         pool_(job.workers) {}
@@ -105,7 +107,7 @@ class TestRun {
  private:
   TestJob prepared(const TestJob& job) {
     const auto is_late = [&] { return has_used(job, search_percent); };
-    return with_recorded_loads(with_warm_up(job, is_late), progress_, is_late);
+    return with_recorded_loads(with_warm_up(job, is_late), progress_, cache_, is_late);
   }
 
   void warn_about_time(TestReport& report) const {
@@ -154,12 +156,15 @@ class TestRun {
   std::vector<Finding> find_races(TestedRaces& races, const assess::Findings& findings) {
     std::optional<CancellationScope> scope;
     scope.emplace([this, end = Clock::now() + longest_test] {
-      return has_used(search_percent) || (!job_.budget && Clock::now() >= end);
+      return has_used(has_races_ ? race_percent_with_findings : search_percent) ||
+             (!job_.budget && Clock::now() >= end);
     });
-    search_races(races, job_, findings, pool_, progress_);
+    races.options.on_finding = [this](const Finding&) { has_races_ = true; };
+    search_races(races, job_, findings, cache_, pool_, progress_);
     scope.reset();
     scope.emplace([this] { return has_used(explain_percent); });
-    const TestProgress::Phase phase(progress_, "finding the source lines");
+    const TestProgress::Phase phase(
+        progress_, "trying later requests and fixes, and finding the source lines");
     return take_findings(races, job_, plan_->type(), pool_);
   }
 
@@ -285,10 +290,12 @@ class TestRun {
   const std::atomic<bool>& is_interrupted_;
   const Clock::time_point begin_ = Clock::now();
   std::atomic<bool> has_findings_ = false;
+  std::atomic<bool> has_races_ = false;
   std::atomic<bool> lacks_control_ = false;
   TestProgress progress_;
   workers::SlowRunListener slow_runs_{
       [this](const std::string& note) { progress_.announce("note: " + note); }};
+  RaceCache cache_;
   const TestJob job_;
   const std::unique_ptr<assess::NarrowedPlan> plan_;
   InvestigationContext context_{job_,

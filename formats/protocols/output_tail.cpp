@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "core/cut.hpp"
+#include "formats/text/color_codes.hpp"
 #include "formats/text/last_words.hpp"
 
 namespace lockstep::protocols {
@@ -55,6 +56,7 @@ void OutputTail::add(const OutputLine& line) {
   if (line.text.empty() || line.text.starts_with("Node.js v")) return;
   if (lines_.size() == lines_kept) lines_.pop_front();
   lines_.push_back({cut(line.text, longest_quoted_line), line.on_stderr, line.at});
+  remove_color_codes(lines_.back().text);
   if (names_an_error(lines_.back().text)) last_error_ = lines_.back();
   if (first_exception_.empty() && line.on_stderr && reports_exception(lines_.back().text)) {
     first_exception_ = lines_.back().text;

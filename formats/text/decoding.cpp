@@ -5,6 +5,7 @@
 
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/code_pages.hpp"
+#include "formats/text/color_codes.hpp"
 #include "formats/text/unicode.hpp"
 #include "formats/text/utf8.hpp"
 
@@ -32,21 +33,6 @@ bool looks_like_text(std::string_view bytes) {
     const auto byte = static_cast<unsigned char>(c);
     return byte < 0x20 && c != '\t' && c != '\n' && c != '\r' && c != '\f' && c != '\x1b';
   });
-}
-
-void remove_color_codes(std::string& text) {
-  std::size_t to = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\x1b' && i + 1 < text.size() && text[i + 1] == '[') {
-      const std::size_t end = text.find_first_not_of("0123456789;:", i + 2);
-      if (end != std::string::npos && text[end] == 'm') {
-        i = end;
-        continue;
-      }
-    }
-    text[to++] = text[i];
-  }
-  text.resize(to);
 }
 
 /// Replaces special spaces, and the full-width digits, letters and colon of Chinese and Japanese

@@ -16,6 +16,7 @@
 #include "programs/deployment/logged_holds.hpp"
 #include "programs/deployment/services/group_images.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
+#include "programs/deployment/services/unused_database.hpp"
 #include "programs/deployment/statement_view.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/entered_mask.hpp"
@@ -26,6 +27,8 @@ namespace {
 /// Real replicas never start at the same instant, and some races need them not to.
 constexpr Duration longest_start_offset = 1s;
 constexpr int failures_of_a_broken_start = 2;
+/// Replicas that migrate their database when they start may fail each other once or twice.
+constexpr int failures_of_a_start_with_work = 3;
 
 /// Whether the application has changed what the invariants read, or may have done so unseen.
 bool changed_checked_data(const EventLog& log, WorldTime since) {
@@ -240,9 +243,11 @@ void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus&
   if (!member.is_service && member.group->cluster) return note_failure_of_member(env, ending);
   const bool has_worked =
       member.is_service ? member.was_ready : active_.contains(env.id()) || has_protocol_holds();
-  const bool is_hopeless =
-      !has_worked && host().record.faults.empty() &&
-      (member.is_service || ++failed_starts_[env.id()] == failures_of_a_broken_start);
+  const bool never_served =
+      member.group->ready.port != 0 && !member.was_ready && !parts_->deployment.loads.empty();
+  const int most_failures = has_worked ? failures_of_a_start_with_work : failures_of_a_broken_start;
+  const bool is_hopeless = (!has_worked || never_served) && host().record.faults.empty() &&
+                           (member.is_service || ++failed_starts_[env.id()] >= most_failures);
   const std::string output = last_output_of(env.id());
   const bool lacks_dependency = !has_worked && protocols::reports_missing_dependency(output);
   if (!is_hopeless && !lacks_dependency) return WorkerCluster::note_failure(env, ending);
@@ -272,6 +277,11 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
         "If that is a login page, log in with the load's `setup`",
         page);
   }
+  has_sql_connection_ =
+      std::ranges::any_of(event_log.connections, [](const ObservedConnection& one) {
+        return one.origin == ObservedConnection::Origin::application &&
+               (is_sql(one.protocol) || !one.is_readable);
+      });
   unreadable_services_ = unreadable_services_in(event_log, parts_->deployment);
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
@@ -316,6 +326,12 @@ Guests::Problems DeploymentCluster::problems() const {
     const LoadRequest& first = requests.front();
     problems.distrust =
         fmt::format("no request of the load succeeded: {} got \"{}\"", first.text, first.reply);
+  }
+  const NodeGroup* const database = sql_service_of(parts_->deployment);
+  if (database != nullptr && !requests.empty() && !runs_tests && !parts_->conductor &&
+      host().record.faults.empty() && !has_sql_connection_) {
+    problems.warnings.push_back(
+        fmt::format("{}. {}", never_connected_to(*database), advice_for_unused_database));
   }
   if (requests.empty() && !parts_->load.setup_error().empty()) {
     problems.distrust = "the load's setup never succeeded: " + parts_->load.setup_error();

@@ -107,6 +107,7 @@ class DeploymentCluster final : public Launcher {
   bool is_cluster_ready_ = false;
   std::string grant_warning_;
   std::set<std::string> unreadable_services_;
+  bool has_sql_connection_ = false;
   std::string useless_redirect_;
   bool load_changed_data_ = false;
 };

@@ -10,6 +10,8 @@ namespace {
 
 /// Two readings of the clock for one statement differ by less.
 constexpr Duration shortest_lease = 10ms;
+/// Rows that are deleted at this age are a history, because nobody waits so long for a dead holder.
+constexpr Duration shortest_retention = 7 * 24h;
 
 const Field* find_field(const std::vector<Field>& fields, const std::string& name) {
   const auto found = std::ranges::find(fields, name, &Field::name);
@@ -71,8 +73,8 @@ void LeaseRows::learn(const Event& event) {
       }
     }
     // Deleting all old rows is only housekeeping.
-    const bool frees_row =
-        access.kind == DataAccess::Kind::remove && !table.keys.empty() && !access.server_picks_rows;
+    const bool frees_row = access.kind == DataAccess::Kind::remove && !table.keys.empty() &&
+                           !access.server_picks_rows && table.grace < shortest_retention;
     if (frees_row || new_time(access, column).value_or(limit) - limit >= shortest_lease) {
       tables_[access.object] = std::move(table);
     }

@@ -85,6 +85,16 @@ programs::Program program_of(std::string_view command, const std::string& direct
   return program;
 }
 
+void prepend_to_variable(programs::Program& program, std::string variable) {
+  const std::string name = variable.substr(0, variable.find('=') + 1);
+  std::erase_if(program.environment, [&](const std::string& one) {
+    if (!one.starts_with(name)) return false;
+    variable += (name.ends_with("PATH=") ? ":" : " ") + one.substr(name.size());
+    return true;
+  });
+  program.environment.push_back(variable);
+}
+
 std::string command_for(const std::string& word, const std::string& directory) {
   if (!is_file(fs::path(directory) / word) || split_command(word) == std::vector{word}) return word;
   std::string escaped;

@@ -24,6 +24,10 @@ bool names_program(const std::string& word, const std::string& directory = {});
 /// The command for such an argument. A file name is escaped so that it stays one word.
 std::string command_for(const std::string& word, const std::string& directory = {});
 
+/// Puts the value of "NAME=value" before the one that the program has, for a list of paths or
+/// options.
+void prepend_to_variable(programs::Program& program, std::string variable);
+
 /// What every program gets, also in a container image: "NAME=value".
 std::vector<std::string> deterministic_variables();
 

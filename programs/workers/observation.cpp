@@ -14,6 +14,7 @@
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
+#include "programs/workers/command.hpp"
 #include "programs/workers/masked_outcome.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
@@ -122,13 +123,7 @@ void WorkerCluster::prepare_inspection(Inspection& inspection, Env& client,
   for (std::string variable : inspection.variables) {
     // A container cannot read a hook in the host's files.
     if (program.container && variable.find("=--import \"/") != std::string::npos) continue;
-    const std::string name = variable.substr(0, variable.find('=') + 1);
-    std::erase_if(program.environment, [&](const std::string& one) {
-      if (!one.starts_with(name)) return false;
-      variable += (name.ends_with("PATH=") ? ":" : " ") + one.substr(name.size());
-      return true;
-    });
-    program.environment.push_back(variable);
+    prepend_to_variable(program, std::move(variable));
   }
   if (!inspection.waiter || inspection.waiter->node != client.name()) return;
   world_->call_at(std::max(inspection.waiter->sent, now()), [&, node = client.id()] {

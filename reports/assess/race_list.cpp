@@ -1,6 +1,6 @@
 #include "reports/assess/race_list.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
@@ -38,14 +38,34 @@ std::string result_of_race(const Diagnosis& diagnosis) {
 
 }  // namespace
 
+std::vector<std::pair<std::string, std::string>> facts_of_race(const Finding& finding) {
+  if (!finding.race) return {};
+  const RaceFacts& race = *finding.race;
+  std::vector<std::pair<std::string, std::string>> facts{
+      {"Query", race.lookup},
+      {"After", fmt::to_string(fmt::join(race.consequences.notes, " "))},
+      {"Also", race.overlaps.size() < 2
+                   ? ""
+                   : fmt::format("{} overlaps among {} have this cause.", race.overlaps.size(),
+                                 listed({race.endpoints.begin(), race.endpoints.end()}))}};
+  std::erase_if(facts, [](const auto& fact) { return fact.second.empty(); });
+  return facts;
+}
+
 std::string race_list(const TestReport& report, const AnsiStyle& style, bool has_all_causes) {
   std::string text;
   std::size_t count = 0;
   for (const Finding& finding : report.findings) {
     if (!finding.race || !is_open(finding)) continue;
-    text += fmt::format("{:>3}. {}: {}\n", ++count, style.bold(rank_text(finding.race->rank)),
-                        printable(finding.race->requests));
+    const RaceFacts& race = *finding.race;
+    text += fmt::format(
+        "{:>3}. {}: {}\n", ++count, style.bold(rank_text(finding.race->rank)),
+        printable(race.requests) + (race.overlaps.size() > 1
+                                        ? fmt::format(", and {} more", race.overlaps.size() - 1)
+                                        : ""));
+    text += labelled("", sentence_case(race.consequences.later), list_indent);
     text += result_of_race(finding.diagnosis);
+    if (!race.lookup.empty()) text += indented_line(race.lookup);
     // A JSON string is also one of TOML. The entry must stay whole, so that it can be copied.
     if (!finding.race->accept.empty())
       text += fmt::format("{:{}}{} = \"the reason\"\n", "", list_indent,

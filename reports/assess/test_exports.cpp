@@ -64,7 +64,16 @@ void write_finding(JsonWriter& json, const Finding& finding) {
   json.field("name", name_of(finding));
   if (const std::optional<RaceFacts>& race = finding.race) {
     json.key("race").object().field("requests", race->requests).field("rank", name_of(race->rank));
-    json.field("position", race->position).field("accept", race->accept).end();
+    json.field("position", race->position).field("accept", race->accept);
+    const auto in_order = [](const std::set<std::string>& set) {
+      return std::vector(set.begin(), set.end());
+    };
+    json.field("cause", race->cause).field("query", race->lookup);
+    json.field("overlaps", in_order(race->overlaps)).field("endpoints", in_order(race->endpoints));
+    json.field("data", in_order(race->data));
+    json.field("effect",
+               later_effect_names.at(static_cast<std::size_t>(race->consequences.effect)));
+    json.field("later", race->consequences.later).field("notes", race->consequences.notes).end();
   }
   write_margin(json, finding);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
@@ -78,7 +87,9 @@ void write_coverage(JsonWriter& json, const TestReport& report) {
   json.field("covered_points", counts.covered_points).field("trials", counts.trials);
   json.field("made_trials", counts.made_trials).field("skipped_trials", report.skipped_trials);
   json.field("overlaps", report.overlaps).field("tested_overlaps", report.tested_overlaps);
-  json.field("experiments", report.experiments);
+  json.field("continued_overlaps", report.continued_overlaps);
+  json.field("unchanged_overlaps", report.unchanged_overlaps)
+      .field("experiments", report.experiments);
   json.field("faults", std::vector(report.faults.begin(), report.faults.end()));
   json.key("endpoints").array();
   for (const auto& [name, status] : report.endpoints) {

@@ -19,6 +19,26 @@ FindingKind kind_in(const nlohmann::json& json) {
   return FindingKind::note;
 }
 
+RaceFacts race_in(const nlohmann::json& json) {
+  using Names = std::set<std::string>;
+  const auto* const rank = std::ranges::find(race_rank_names, json.at("rank").get<std::string>());
+  const auto* const effect =
+      std::ranges::find(later_effect_names, json.value("effect", "not-tried"));
+  return {
+      .requests = json.at("requests"),
+      .rank = std::min(static_cast<RaceRank>(rank - race_rank_names.begin()), RaceRank::minor),
+      .position = json.at("position"),
+      .accept = json.at("accept"),
+      .cause = json.value("cause", ""),
+      .lookup = json.value("query", ""),
+      .overlaps = json.value("overlaps", Names()),
+      .endpoints = json.value("endpoints", Names()),
+      .data = json.value("data", Names()),
+      .consequences = {std::min(static_cast<LaterEffect>(effect - later_effect_names.begin()),
+                                LaterEffect::none),
+                       json.value("later", ""), json.value("notes", std::vector<std::string>())}};
+}
+
 Finding finding_in(const nlohmann::json& json) {
   Finding finding{.id = json.at("id"),
                   .kind = kind_in(json),
@@ -31,14 +51,7 @@ Finding finding_in(const nlohmann::json& json) {
                   .rejected_a_write = json.value("rejected_a_write", false),
                   .complexity = json.value("complexity", std::uint64_t{0}),
                   .name = json.value("name", "")};
-  if (json.contains("race")) {
-    const nlohmann::json& race = json["race"];
-    const auto* const rank = std::ranges::find(race_rank_names, race.at("rank").get<std::string>());
-    finding.race = {
-        race.at("requests"),
-        std::min(static_cast<RaceRank>(rank - race_rank_names.begin()), RaceRank::minor),
-        race.at("position"), race.at("accept")};
-  }
+  if (json.contains("race")) finding.race = race_in(json["race"]);
   const nlohmann::json margin = json.value("margin", nlohmann::json());
   if (!margin.is_null() && scale_of(finding.id) != nullptr) {
     finding.margin = {margin.at("safe").get<std::int64_t>(),

@@ -42,6 +42,9 @@ std::optional<Picture> picture_of_model(const Finding& finding) {
 std::string finding_body(const Finding& finding, bool can_accept) {
   const Diagnosis& diagnosis = finding.diagnosis;
   const std::optional<Picture> picture = picture_of_model(finding);
+  std::vector<TemplateData> facts;
+  for (const auto& [label, text] : facts_of_race(finding))
+    facts.push_back({{"label", label}, {"text", printable(text)}});
   return render_template(
       embedded::finding_html,
       {{"cause_html",
@@ -49,6 +52,7 @@ std::string finding_body(const Finding& finding, bool can_accept) {
        {"margin", margin_text(finding)},
        {"is_wide", picture.has_value()},
        {"code_html", code_and_data(diagnosis)},
+       {"facts", facts},
        {"fix", printable(fix_of(finding))},
        {"fix_command", diagnosis.fix.command},
        {"picture_html",

@@ -151,8 +151,10 @@ class TestText {
   std::string cause_and_fix(const Finding& finding) const {
     Fix fix = finding.diagnosis.fix;
     fix.text = fix_of(finding);
-    return damage_of(finding) + cause_text(finding.diagnosis, options_.colour) +
-           fix_text(fix, options_.colour);
+    std::string text = damage_of(finding) + cause_text(finding.diagnosis, options_.colour);
+    for (const auto& [label, fact] : facts_of_race(finding))
+      text += labelled(style_.bold(label), fact, diagnosis_indent);
+    return text + fix_text(fix, options_.colour);
   }
 
   std::string details(const Finding& finding) const {

@@ -47,6 +47,13 @@ std::string coverage_text(const TestReport& report) {
     parts.push_back(fmt::format("{} of {} of requests", grouped(report.tested_overlaps),
                                 counted(report.overlaps, "overlap")));
   }
+  if (report.continued_overlaps > 0)
+    parts.push_back(fmt::format("{} of them in an earlier test of the same files",
+                                grouped(report.continued_overlaps)));
+  if (report.unchanged_overlaps > 0)
+    parts.push_back(
+        fmt::format("{} of them in a test of earlier code, with the same statements and results",
+                    grouped(report.unchanged_overlaps)));
   if (!shard.empty()) parts.push_back(parts.empty() ? shard : "in " + shard);
   return fmt::to_string(fmt::join(parts, ", "));
 }
@@ -110,7 +117,10 @@ std::string summary_of(const Finding& finding) {
   }
   switch (finding.kind) {
     case FindingKind::bug: return finding.diagnosis.result;
-    case FindingKind::risk: return fmt::format("unsafe if {}", when_of(finding));
+    case FindingKind::risk:
+      if (finding.race && !finding.race->consequences.later.empty())
+        return fmt::format("{} if {}", finding.race->consequences.later, when_of(finding));
+      return fmt::format("unsafe if {}", when_of(finding));
     case FindingKind::note: break;
   }
   if (finding.id == "sql-timeout") {
@@ -121,7 +131,9 @@ std::string summary_of(const Finding& finding) {
       finding.rejected_a_write ? "the resource protected the data" : "no damage was seen");
 }
 
-std::string summary_of(const TestReport& report) {
+namespace {
+
+std::string result_of_test(const TestReport& report) {
   switch (status_of(report)) {
     case TestStatus::bug: return summary_of(report.findings.front());
     case TestStatus::risk:
@@ -151,6 +163,12 @@ std::string summary_of(const TestReport& report) {
   if (accepted == 0) return "no bugs or risks found in " + runs;
   return fmt::format("no bugs found in {}; {} accepted", runs,
                      counted(static_cast<std::uint64_t>(accepted), "risk"));
+}
+
+}  // namespace
+
+std::string summary_of(const TestReport& report) {
+  return result_of_test(report) + (report.unchanged_overlaps > 0 ? " (incremental)" : "");
 }
 
 std::string fix_of(const Finding& finding) {

@@ -27,12 +27,25 @@ jobs:
           path: ~/.cache/lockstep/prepared
           key: lockstep-prepared-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: lockstep-prepared-
+      # The default branch gets the whole search for races. Other branches race only what has changed.
+      - uses: actions/cache/restore@v5
+        if: github.ref_name != github.event.repository.default_branch
+        with:
+          path: ~/.cache/lockstep/races
+          key: lockstep-races-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: lockstep-races-${{ matrix.shard }}-
       # Exit codes 1 and 2 are results, which the job `test` merges.
       - name: Test
         env:
           OUT: ${{ runner.temp }}/lockstep-shards/${{ matrix.shard }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
-        run: lockstep test -o "$OUT" --junit "$OUT/junit.xml" --shard "$SHARD" || [ $? -le 2 ]
+          INCREMENTAL: ${{ github.ref_name != github.event.repository.default_branch && '--incremental' || '' }}
+        run: lockstep test -o "$OUT" --junit "$OUT/junit.xml" --shard "$SHARD" $INCREMENTAL || [ $? -le 2 ]
+      - uses: actions/cache/save@v5
+        if: github.ref_name == github.event.repository.default_branch
+        with:
+          path: ~/.cache/lockstep/races
+          key: lockstep-races-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v6
         if: always()
         with:

@@ -57,6 +57,13 @@ postgresql           | tests   | the database of the example application, also c
 python3-flask        | tests   | the example application's framework
 python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
+python3-django       | tests   | its test client is a load
+python3-fastapi      | tests   | so is that of FastAPI
+python3-httpx        | tests   | which that client uses
+python3-uvicorn      | tests   | serves that application
+python3-pytest       | tests   | runs its tests
+node-supertest       | tests   | a test client for Node.js
+node-redis           | tests   | the Redis client of its application
 ruby-webrick         | tests   | serves an application whose finding a release saved
 ruby-pg              | tests   | its database driver
 ruby-redis           | tests   | the Redis client of a program with a known bug

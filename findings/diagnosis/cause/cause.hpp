@@ -33,6 +33,7 @@ enum class Mechanism : std::uint8_t {
   not_atomic,
   skipped_queue,
   write_failed,
+  duplicate_key,
   // A grant ended early.
   expired,
   expired_before_work,

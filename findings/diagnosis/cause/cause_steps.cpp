@@ -9,6 +9,7 @@
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "findings/diagnosis/cause/request_code.hpp"
 #include "formats/protocols/secret_fields.hpp"
+#include "formats/protocols/sql_lookup.hpp"
 #include "formats/wording/plain.hpp"
 
 namespace lockstep {
@@ -33,6 +34,8 @@ std::string request_of(const Event& event) {
 
 /// Shortens the scripts, hashes and tokens of a Redis command, so that its options stay visible.
 std::string compact_request(const Event& event, std::size_t room) {
+  if (is_sql(event.protocol) && columns(event.text) > room && !event.statement.empty())
+    return shortened(protocols::brief_query(event), room);
   if (event.protocol != Protocol::redis || (columns(event.text) <= room && event.script.empty())) {
     return shortened(request_of(event), room);
   }

@@ -115,6 +115,10 @@ constexpr MechanismWords mechanism_words[] = {
      "Check the result of each call that creates or writes the lock file. If one fails, remove "
      "what was written, and stay out of the critical section.",
      Assumption::granted_first},
+    {Mechanism::duplicate_key, "duplicate-key",
+     "a constraint rejected {holder}'s row, so the stored data is right",
+     "No lock is needed. Treat the duplicate key as a row that exists already, and answer as for a "
+     "repeated request."},
     {Mechanism::expired, "expired", "{holder}'s {lease} on {lock} expired during its work", "",
      Assumption::work_fits_the_lease},
     {Mechanism::expired_before_work, "expired", "the lease expired before {holder} began its work",

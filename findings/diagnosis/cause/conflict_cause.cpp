@@ -1,38 +1,26 @@
 // Turns a conflict between two units into the facts and marks of a cause.
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "checker/work/rows.hpp"
-#include "core/lower_case.hpp"
 #include "core/sqlite_event.hpp"
 #include "findings/diagnosis/cause/cause.hpp"
+#include "formats/protocols/sql_lookup.hpp"
 
 namespace lockstep {
 namespace {
 
-/// The columns of a lookup that both units made, and whose values both then inserted. A range or a
-/// pattern has no unique index. Empty if the events do not show such a key.
+/// The key of a lookup that both units made, and whose values both then inserted. Empty if the
+/// events do not show such a key.
 std::string inserted_key_of(const Conflict& conflict) {
   const Touch& read = *conflict.out.earlier;
-  const DataAccess& lookup = *read.access;
-  const std::string text = in_lower_case(read.event->statement);
-  const auto has_operator = [&](std::string_view one) {
-    return text.find(one) != std::string::npos;
+  const protocols::LookupKey key = protocols::key_of_lookup(*read.event);
+  const auto is_inserted = [&](const Field& field) {
+    return has_field(conflict.back.later->access->values, field, true);
   };
-  constexpr std::string_view inexact[] = {" < ",  " > ",   "<=",        ">=",     "<>",
-                                          "!=",   "&&",    " between ", " like ", " overlaps ",
-                                          " or ", " not ", " join "};
-  if (!is_same_request(*read.event, *conflict.back.earlier->event) ||
-      std::ranges::any_of(inexact, has_operator) || read.event->action != Event::Action::read)
-    return "";
-  std::vector<std::string> columns;
-  for (const Field& field : lookup.where) {
-    if (!has_field(conflict.back.later->access->values, field, true)) return "";
-    columns.push_back(field.name);
-  }
-  if (lookup.has_other_condition) return "the value that the lookup compares";
-  return columns.empty() ? "" : fmt::format("({})", fmt::join(columns, ", "));
+  return is_same_request(*read.event, *conflict.back.earlier->event) && !key.parts.empty() &&
+                 std::ranges::all_of(read.access->where, is_inserted)
+             ? key.text()
+             : "";
 }
 
 Stores stores_of(const Conflict& conflict) {

@@ -18,6 +18,9 @@ namespace {
 
 using ExperimentKind = Experiment::Kind;
 
+constexpr const char* lock_around_everything =
+    "Hold one lock, which all replicas share, around all statements of these requests or jobs.";
+
 /// The step's text names the statement.
 StoryStep end_of_window(const Experiment& experiment, std::size_t position, std::string mark) {
   const EventLog& log = *experiment.control.record.events;
@@ -80,9 +83,7 @@ std::string general_fix(const FailedRun& run, const Cause& cause, const Unit& st
     return "Neither request changes stored data that the other uses, so look for a variable or a "
            "connection that the threads of one replica share. Give each request its own.";
   }
-  if (opening == nullptr)
-    return "Hold one lock, which all replicas share, around all statements of these requests or "
-           "jobs.";
+  if (opening == nullptr) return lock_around_everything;
   if (is_within_sqlite(experiment, *opening)) {
     return "Begin the transaction with BEGIN IMMEDIATE before the read, and commit it after the "
            "write. SQLite has no SELECT ... FOR UPDATE.";
@@ -113,6 +114,27 @@ std::string general_fix(const FailedRun& run, const Cause& cause, const Unit& st
           ? " At READ COMMITTED, you can instead begin that transaction with SELECT "
             "pg_advisory_xact_lock(KEY), which needs no lease."
           : "");
+}
+
+/// `usual` is what the cause suggests, and may be empty. It counts only if it has worked.
+std::string tried_fix(const FailedRun& run, const Cause& cause, const Unit& stopped,
+                      const Reason& usual) {
+  const Experiment& experiment = *run.outcome.experiment;
+  const TriedFixes& tried = *experiment.fixes;
+  if (!tried.unique_key.empty()) {
+    return fmt::format(
+        "Add a unique index on {} for {}, and treat a duplicate key as a row that exists already. "
+        "In an experiment, that index removed the race, and rejected no other request.",
+        experiment.differences.front().object, tried.unique_key);
+  }
+  std::string fix = cause.stores == Stores::sql_key ? "" : usual.fix;
+  if (fix.empty()) fix = general_fix(run, cause, stopped, usual.window);
+  if (!tried.is_window_enough) fix = lock_around_everything;
+  if (tried.isolation_level.empty()) return fix;
+  return fmt::format(
+      "{} In an experiment, {} removed the race too, but the transaction may then "
+      "fail and need a retry.",
+      fix, tried.isolation_level);
 }
 
 /// Without an invariant, the reader must judge the race by what its requests were.
@@ -242,6 +264,8 @@ Reason damage_reason(const FailedRun& run) {
     reason.fix =
         "The read and the write are in different requests, so no lock can cover both. Send "
         "a version with the data, and let the write refuse it if it is no longer current.";
+  } else if (experiment.fixes && cause.mechanism != Mechanism::duplicate_key) {
+    reason.fix = tried_fix(run, cause, *subject, reason);
   }
   if (is_race && reason.fix.empty() && run.record().faults.empty())
     reason.fix = general_fix(run, cause, *subject, reason.window);

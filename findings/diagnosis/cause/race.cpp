@@ -7,9 +7,11 @@
 #include "checker/work/dependencies.hpp"
 #include "checker/work/rows.hpp"
 #include "core/order.hpp"
+#include "core/unit_log.hpp"
 #include "core/without_ids.hpp"
 #include "findings/diagnosis/cause/lock_gap.hpp"
 #include "findings/diagnosis/cause/window.hpp"
+#include "formats/protocols/sql_lookup.hpp"
 #include "formats/wording/plain.hpp"
 
 namespace lockstep {
@@ -158,6 +160,33 @@ Cause cause_with_lock_gap(const FailedRun& run, const Conflict& race) {
   return cause;
 }
 
+/// A failed insert writes nothing, so it closes no cycle. Returns false if no insert has failed so.
+bool explain_duplicate_key(const Experiment& experiment, Cause& cause) {
+  if (cause.units.size() != 2 || experiment.differences.empty() ||
+      experiment.differences.front().object != responses_object)
+    return false;
+  for (const Unit* unit : cause.units) {
+    const auto insert = std::ranges::find_if(unit->events, [](const Event* event) {
+      return protocols::is_duplicate_key(*event) && event->name == "INSERT" &&
+             !event->accesses.empty();
+    });
+    if (insert == unit->events.end()) continue;
+    const std::string& table = (*insert)->accesses.front().object;
+    const Touch* lookup = nullptr;
+    for (const Touch& read : unit->reads) {
+      if (read.object() == table && read.event->index < (*insert)->index) lookup = &read;
+    }
+    if (lookup == nullptr) continue;
+    cause.anomaly = Anomaly::double_insert;
+    cause.mechanism = Mechanism::duplicate_key;
+    cause.holder = unit;
+    cause.facts["object"] = table;
+    cause.marks = {{lookup->event, "stale"}, {*insert, "rejected"}};
+    return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Cause cause_of_race(const FailedRun& run) {
@@ -167,6 +196,7 @@ Cause cause_of_race(const FailedRun& run) {
   for (std::size_t i = order.stopped; i <= order.stopped + order.rivals; ++i) {
     if (const Unit* unit = unit_at(run.units, i)) cause.units.push_back(unit);
   }
+  if (explain_duplicate_key(*run.outcome.experiment, cause)) return cause;
   const std::vector<Dependency> edges = edges_at_window(run, cause);
   const std::vector<const Unit*> cycle = cycle_through(*cause.units.front(), edges);
   const std::vector<Conflict> conflicts = conflicts_in(edges);

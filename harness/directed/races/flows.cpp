@@ -37,6 +37,12 @@ std::vector<OrderedUnit> Flows::units_of(const OrderedUnit& request) const {
   const std::size_t steps = load_of(request).steps.size();
   std::vector<OrderedUnit> units(std::max<std::size_t>(steps, 1), request);
   for (std::size_t i = 0; steps > 1 && i < steps; ++i) units[i].step = i + 1;
+  std::ranges::move(jobs(), std::back_inserter(units));
+  return units;
+}
+
+std::vector<OrderedUnit> Flows::jobs() const {
+  std::vector<OrderedUnit> units;
   for (const std::string& group : std::views::keys(loops_)) units.push_back({group});
   return units;
 }
@@ -56,6 +62,13 @@ std::string Flows::name_of(const OrderedUnit& unit) const {
   };
   if (is_recorded(unit) || std::ranges::count_if(loads_, has_name) == 1) return name;
   return fmt::format("{} (load {})", name, unit.load);
+}
+
+std::string Flows::name_in(const Scenario& scenario, const OrderedUnit& unit) const {
+  if (!scenario.programs.recorded) return name_of(unit);
+  const RecordedRequests& requests = scenario.programs.recorded->requests;
+  const auto own = std::ranges::find(requests, unit.load, &RecordedRequest::number);
+  return own == requests.end() ? name_of(unit) : own->name;
 }
 
 Order Flows::order_of(std::span<const OrderedUnit> requests, std::size_t uncompared) const {

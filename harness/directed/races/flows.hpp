@@ -34,6 +34,10 @@ class Flows {
   const std::string& endpoint_of(const OrderedUnit& request) const;
   /// "POST /orders", or "job of worker".
   std::string name_of(const OrderedUnit& unit) const;
+  /// The same for a unit of a saved scenario, which may have recorded requests of its own.
+  std::string name_in(const Scenario& scenario, const OrderedUnit& unit) const;
+  /// One of each group of workers.
+  std::vector<OrderedUnit> jobs() const;
   std::vector<std::string> replicas_for(const OrderedUnit& unit) const {
     return directed::replicas_for(unit, nodes_);
   }

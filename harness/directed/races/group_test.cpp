@@ -7,6 +7,7 @@
 #include "core/cancellation.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
+#include "harness/directed/races/race_cause.hpp"
 #include "harness/directed/races/stop_search.hpp"
 #include "harness/directed/races/unit_effects.hpp"
 #include "harness/directed/races/unseen_writes.hpp"
@@ -319,7 +320,9 @@ class GroupTest::RaceTest {
       return give_up_on(object + " differed from the serial orders in one run, but not in another");
     if (is_known(found)) return;
     add_window(failed, found, examined);
-    add(rank_of(found), std::move(failed), found.differences);
+    std::vector<DataDifference> differences =
+        failed.experiment ? failed.experiment->differences : found.differences;
+    add(rank_of(found), std::move(failed), std::move(differences));
   }
 
   void add_window(Outcome& failed, const Comparison& found, SerialOrders& examined) {
@@ -341,6 +344,10 @@ class GroupTest::RaceTest {
         window_of_race(failed, control, has_same_difference, runs_);
     if (!experiment || CancellationScope::is_cancelled()) return;
     experiment->differences = found.differences;
+    std::vector<Outcome> serial_runs;
+    for (const Order& serial : serial_orders_of(order_in(race_.scenario)))
+      serial_runs.push_back(runs_.run_one(with_order(race_.scenario, serial)));
+    describe_by_lookup(*experiment, failed, serial_runs);
     failed.experiment = std::make_shared<const Experiment>(std::move(*experiment));
   }
 
@@ -354,6 +361,12 @@ class GroupTest::RaceTest {
          .seed = failed.scenario.seed,
          .race = RaceFacts{group_.group_.name, rank, group_.group_.number, "", race_.saved},
          .run = std::move(failed)});
+    Finding& finding = group_.findings_.back();
+    RaceFacts& race = *finding.race;
+    race.overlaps = {race.requests};
+    race.endpoints = group_.group_.endpoints;
+    race.data = shown_names_of(finding);
+    if (rank != RaceRank::broken_invariant) add_cause(finding.run, race);
     if (group_.on_finding) group_.on_finding(group_.findings_.back());
   }
 

@@ -13,6 +13,11 @@ constexpr std::uint64_t least_experiments_per_batch = 16;
 constexpr std::uint64_t most_experiments_per_batch = 80;
 constexpr std::uint64_t wanted_batches = 8;
 
+std::string name_of_overlap(std::vector<std::string> names) {
+  if (names.size() == 2 && names[0] == names[1]) names[1] = "itself";
+  return fmt::format("{} with {}", names.front(), fmt::join(std::span(names).subspan(1), " and "));
+}
+
 }  // namespace
 
 std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch) {
@@ -23,15 +28,15 @@ std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch) {
   return count;
 }
 
-void RaceList::add_saved(const SavedRace& saved, std::size_t number) {
-  Order order = order_in(saved.scenario);
+void RaceList::add_saved(const Scenario& saved, std::size_t number) {
+  Order order = order_in(saved);
   if (order.rivals == 0) return;
   order.units.resize(order.stopped + order.rivals + 1);
   order.compared_from = order.stopped;
   order.late_work = std::max(order.late_work.value_or(0s), flows_.late_work);
   // The search finds out again whether a longer stop stays within today's leases.
   order.longest_stop = std::min(order.longest_stop, flows_.order_of({}).longest_stop);
-  Race& race = add(with_order(saved.scenario, without_stop(order)), 2, saved.name);
+  Race& race = add(with_order(saved, without_stop(order)), 2);
   race.stops_everywhere = order.units[order.stopped].node == order.units.back().node;
   race.stops_only_first = order.rivals > 1;
   race.saved = number;
@@ -62,19 +67,23 @@ Race* RaceList::add(std::optional<Order> order, std::size_t stops, bool stops_on
   return &race;
 }
 
-std::string RaceList::name_of_group(const Order& order) const {
+std::vector<std::string> RaceList::names_of_units(const Scenario& scenario) const {
+  const Order order = order_in(scenario);
   std::vector<std::string> names;
   for (const OrderedUnit& unit : std::span(order.units).subspan(order.compared_from))
-    names.push_back(flows_.name_of(unit));
+    names.push_back(flows_.name_in(scenario, unit));
   std::ranges::sort(names);
-  if (names.size() == 2 && names[0] == names[1]) names[1] = "itself";
-  return fmt::format("{} with {}", names.front(), fmt::join(std::span(names).subspan(1), " and "));
+  return names;
 }
 
-Race& RaceList::add(const Scenario& scenario, std::size_t stops, const std::string& name) {
-  const std::string group = name.empty() ? name_of_group(order_in(scenario)) : name;
-  const auto [known, is_new] = numbers_.try_emplace(group, groups_.size());
-  if (is_new) groups_.push_back({group});
+std::string RaceList::name_of_group(const Order& order) const {
+  return name_of_overlap(names_of_units(flows_.scenario_of(order)));
+}
+
+Race& RaceList::add(const Scenario& scenario, std::size_t stops) {
+  const std::vector<std::string> names = names_of_units(scenario);
+  const auto [known, is_new] = numbers_.try_emplace(name_of_overlap(names), groups_.size());
+  if (is_new) groups_.push_back({known->first, {names.begin(), names.end()}});
   return groups_[known->second].races.emplace_back(
       Race{.scenario = scenario, .expected_experiments = serial_experiments + stops});
 }

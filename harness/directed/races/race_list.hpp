@@ -26,18 +26,15 @@ struct Race {
   bool must_succeed = false;      // The first unit has succeeded in this state.
   std::size_t expected_experiments = 0;
   std::optional<std::size_t> saved{};  // which of the saved findings it repeats
+  std::string fingerprint{};           // see race_fingerprints.hpp
 };
 
 /// All races of the same kinds of unit. They share their findings, so each is reported once.
 struct RaceGroup {
-  std::string name;  // "POST /a with POST /b"
+  std::string name;                   // "POST /a with POST /b"
+  std::set<std::string> endpoints{};  // and jobs
   std::vector<Race> races{};
   std::size_t number = 0;  // in the whole plan
-};
-
-struct SavedRace {
-  Scenario scenario;
-  std::string name{};  // of its group, if it has recorded loads of its own
 };
 
 std::uint64_t expected_experiments(const std::vector<RaceGroup>& batch);
@@ -46,7 +43,7 @@ class RaceList {
  public:
   explicit RaceList(const Flows& flows) : flows_(flows) {}
 
-  void add_saved(const SavedRace& saved, std::size_t number);
+  void add_saved(const Scenario& saved, std::size_t number);
   /// The rivals go to another replica than the first unit. Returns null if it has added no race.
   Race* add(std::optional<Order> order, std::size_t stops, bool stops_only_first,
             bool is_of_one_kind = false);
@@ -69,7 +66,8 @@ class RaceList {
 
  private:
   Order with_rivals_elsewhere(Order order) const;
-  Race& add(const Scenario& scenario, std::size_t stops, const std::string& name = {});
+  Race& add(const Scenario& scenario, std::size_t stops);
+  std::vector<std::string> names_of_units(const Scenario& scenario) const;
 
   const Flows& flows_;
   std::vector<RaceGroup> groups_;

@@ -23,7 +23,7 @@ class RacePlanner {
   RacePlanner(const Flows& flows, const Recording& recording, bool compares_data)
       : flows_(flows), compares_data_(compares_data), branches_(flows, recording), list_(flows) {}
 
-  RacePlan plan(const std::vector<SavedRace>& saved) && {
+  RacePlan plan(const std::vector<Scenario>& saved) && {
     for (std::size_t i = 0; i < saved.size(); ++i) list_.add_saved(saved[i], i);
     const std::size_t first_unsaved = list_.groups().size();
     for (const Variants& branch : branches_.all()) add_races_with_itself(branch);
@@ -362,7 +362,7 @@ class RacePlanner {
 }  // namespace
 
 RacePlan plan_races(const Flows& flows, const Recording& recording,
-                    const std::vector<SavedRace>& saved, bool compares_data) {
+                    const std::vector<Scenario>& saved, bool compares_data) {
   return RacePlanner(flows, recording, compares_data).plan(saved);
 }
 

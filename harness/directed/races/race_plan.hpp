@@ -20,6 +20,6 @@ struct RacePlan {
 /// The saved scenarios come first. A load never sends the same request twice, so its invariants may
 /// rely on that, and only a comparison has such races.
 RacePlan plan_races(const Flows& flows, const Recording& recording,
-                    const std::vector<SavedRace>& saved, bool compares_data);
+                    const std::vector<Scenario>& saved, bool compares_data);
 
 }  // namespace lockstep::directed

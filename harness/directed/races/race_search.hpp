@@ -3,7 +3,10 @@
 // tests each batch of that plan. docs/directed-runs.md describes the method.
 
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,17 +15,24 @@
 
 namespace lockstep::directed {
 
-/// In units of the plan's expected experiments. Both are zero during the recording.
+/// All are zero during the recording.
 struct RaceProgress {
-  std::uint64_t done = 0;
+  std::uint64_t done = 0;  // in units of the plan's expected experiments
   std::uint64_t planned = 0;
+  std::uint64_t tested_races = 0;
+  std::uint64_t planned_races = 0;
 };
+
+/// The races that have held, by their fingerprints. Each has the entries of [accept] that it
+/// needed.
+using SettledRaces = std::map<std::string, std::set<std::string>>;
 
 struct RaceOptions {
   Duration longest_stop{};
   /// Patterns for a DataFilter, or the result of accepted_entry_of.
   std::vector<std::string> accepted{};
-  std::vector<SavedRace> saved{};  // Their units are tried first, at each of today's statements.
+  std::vector<Scenario> saved{};  // Their units are tried first, at each of today's statements.
+  SettledRaces settled{};         // by an earlier search, so that this one need not test them
   bool has_only_saved = false;
   bool compares_data = true;  // Otherwise only the invariants count, except in a saved race.
   bool ends_at_bug = false;
@@ -40,6 +50,8 @@ struct RaceResult {
   std::uint64_t experiments = 0;
   std::uint64_t planned_races = 0;  // of this shard
   std::uint64_t tested_races = 0;
+  std::uint64_t earlier_races = 0;  // Of the tested ones, so many were in RaceOptions::settled.
+  SettledRaces settled{};
   bool was_cut_short = false;
   std::string sign_of_memory{};  // see Recording
   std::string obstacle{};        // why the requests could not be recorded, so that there is no plan
@@ -53,19 +65,17 @@ struct RaceResult {
   std::map<std::string, bool> is_writer{};
   std::set<std::string> raced{};
   std::set<std::size_t> writing_loads{};  // the numbers of those that have succeeded and written
-  std::vector<Finding> findings{};        // with the most serious first
+  std::vector<Finding> findings{};        // one for each cause, with the most serious first
   /// One for each saved scenario; nothing if another shard has it.
   std::vector<std::optional<Status>> saved{};
+  std::shared_ptr<const RecordedFlows> recorded{};
 };
-
-/// What accepts the differences that this finding shows, but no other, and no other race on the
-/// same data: "orders.total in POST /a with itself".
-std::string accepted_entry_of(const Finding& finding);
-/// The name of the race in such an entry.
-std::string race_named_in(const std::string& entry);
 
 /// The requests come from a run without faults.
 RaceResult find_races(const Outcome& busy, const RaceOptions& options, Experiments& fresh);
+
+/// Adds the consequences of a race that breaks no invariant, and the fixes that work for it.
+void examine_race(Finding& finding, const RecordedFlows& recorded, Experiments& fresh);
 
 struct RaceEstimate {
   std::uint64_t races = 0;

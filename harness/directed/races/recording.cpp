@@ -8,6 +8,8 @@
 #include <ranges>
 #include <tuple>
 
+#include "core/lower_case.hpp"
+#include "core/without_ids.hpp"
 #include "harness/directed/races/known_branches.hpp"
 #include "harness/directed/races/minor_data.hpp"
 #include "harness/directed/unread_stores.hpp"
@@ -81,8 +83,12 @@ class Recorder {
 
   Outcome run(const Scenario& scenario) {
     if (is_over()) return {};
-    Outcome outcome =
-        (batch_ && !result.needs_fresh_run(scenario) ? *batch_ : fresh_).run_one(scenario);
+    const bool is_fresh = !batch_ || result.needs_fresh_run(scenario);
+    Outcome outcome = (is_fresh ? fresh_ : *batch_).run_one(scenario);
+    if (note_writers_of_cached_data(outcome) && !is_fresh) {
+      batch_ = fresh_.start_batch();
+      outcome = fresh_.run_one(scenario);
+    }
     ++result.experiments;
     result.units += order_in(scenario).units.size();
     result.obstacle = obstacle_of(outcome);
@@ -130,6 +136,28 @@ class Recorder {
     if (!batch_) return;
     note_memory(tour, summaries(first), summaries(second),
                 written_objects(second, result.background));
+    if (result.sign_of_memory.empty()) return;
+    note_writers_of_cached_data(first);
+    note_writers_of_cached_data(second);
+    batch_ = fresh_.start_batch();
+  }
+
+  /// A job counts for the request before it. Returns true if any unit has changed such data.
+  bool note_writers_of_cached_data(const Outcome& outcome) {
+    const auto is_cached = [this](const std::string& object) {
+      return std::ranges::any_of(cached_, [name = without_ids(object)](const std::string& one) {
+        const bool is_prefix = one.ends_with(':') || one.ends_with('/');
+        return is_prefix ? name.starts_with(one) : name == one;
+      });
+    };
+    bool has_writer = false;
+    for (std::size_t load = 0; const UnitRun& run : unit_log_of(outcome).units) {
+      if (!run.unit.is_job()) load = run.unit.load;
+      if (load == 0 || std::ranges::none_of(run.changed, is_cached)) continue;
+      result.loads_with_memory.insert(load);
+      has_writer = true;
+    }
+    return has_writer;
   }
 
   void note_missing_example(const OrderedUnit& unit, const std::string& reason) {
@@ -191,7 +219,7 @@ class Recorder {
   void note_memory(const Order& tour, const std::vector<UnitSummary>& first,
                    const std::vector<UnitSummary>& second,
                    const std::set<std::string>& written_again) {
-    for (std::size_t i = 0, load = 0; i < first.size() && batch_; ++i) {
+    for (std::size_t i = 0, load = 0; i < first.size(); ++i) {
       load = std::max(load, tour.units[i].load);
       if (first[i].kind == second[i].kind) continue;
       std::vector<std::pair<std::string, std::string>> changed;
@@ -205,14 +233,12 @@ class Recorder {
         if (j == i || std::ranges::any_of(first[j].statements, is_changed))
           users.insert(tour.units[j].load);
       }
-      const auto is_cached = [&](const auto& statement) {
-        return written_again.contains(statement.first);
-      };
-      if (first[i].has_succeeded == second[i].has_succeeded &&
-          std::ranges::none_of(changed, is_cached))
-        continue;
-      result.sign_of_memory = flows_.name_of(tour.units[i]);
-      batch_.reset();
+      std::erase_if(changed, [&](const auto& one) { return !written_again.contains(one.first); });
+      for (const auto& statement : changed) cached_.insert(in_lower_case(statement.first));
+      const bool has_other_result = first[i].has_succeeded != second[i].has_succeeded;
+      if (has_other_result) result.loads_with_memory.insert(load);
+      if (result.sign_of_memory.empty() && (has_other_result || !changed.empty()))
+        result.sign_of_memory = flows_.name_of(tour.units[i]);
     }
   }
 
@@ -367,6 +393,7 @@ class Recorder {
   std::unique_ptr<Experiments> batch_;
   std::set<std::string> written_;
   std::set<std::string> changed_;  // also by the start and the setup
+  std::set<std::string> cached_;   // objects that the programs keep in memory, in lower case
   std::set<std::string> cookies_;
   std::map<std::string, Footprint> timers_;
   std::map<std::pair<std::size_t, std::size_t>, KnownBranches> known_;  // by load and position
@@ -377,8 +404,12 @@ class Recorder {
 }  // namespace
 
 bool Recording::needs_fresh_run(const Scenario& scenario) const {
-  if (!sign_of_memory.empty() || one_time_work.empty()) return !sign_of_memory.empty();
+  if (loads_with_memory.empty() && one_time_work.empty()) return false;
   const Order order = order_in(scenario);
+  const auto has_memory = [this](const OrderedUnit& unit) {
+    return loads_with_memory.contains(unit.load);
+  };
+  if (std::ranges::any_of(order.units, has_memory)) return true;
   const std::span compared = std::span(order.units).subspan(order.compared_from);
   return std::ranges::any_of(one_time_work, [&](const auto& work) {
     const auto is_user = [&](const OrderedUnit& unit) { return work.second.contains(unit.load); };
@@ -387,13 +418,20 @@ bool Recording::needs_fresh_run(const Scenario& scenario) const {
   });
 }
 
+DataFilter Recording::filter(std::vector<std::string> accepted) const {
+  DataFilter filter(std::move(accepted));
+  filter.ignore(ignored);
+  return filter;
+}
+
 void finish_one_time_work(const Recording& recording, const Flows& flows, Experiments& batch) {
   for (const std::size_t load : std::views::keys(recording.one_time_work)) {
     OrderedUnits requests = flows.state_of(flows.request(load, 1));
     OrderedUnit& request = requests.emplace_back(flows.request(load, 1));
     for (const std::string& replica : flows.replicas_for(request)) {
       request.node = replica;
-      batch.warm_up_with(flows.scenario_of(flows.order_of(requests)));
+      const Scenario warm_up = flows.scenario_of(flows.order_of(requests));
+      if (!recording.needs_fresh_run(warm_up)) batch.warm_up_with(warm_up);
     }
   }
 }

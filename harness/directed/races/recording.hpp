@@ -40,8 +40,11 @@ struct Recording {
   std::set<std::string> ignored{};        // the objects that only the background changes
   std::set<std::string> minor_objects{};  // see minor_data.hpp
   std::set<std::string> unread_stores{};
-  /// A unit that took another course after its data was undone. With one, all need fresh runs.
+  /// A unit that took another course after its data was undone.
   std::string sign_of_memory{};
+  /// The loads that need fresh runs for that. Their result depends on the programs' memory, or they
+  /// change data of which the programs keep a copy. Without them, such a copy stays right.
+  std::set<std::size_t> loads_with_memory{};
   /// Programs do some work only once, such as creating a default row. These are the loads that
   /// have done such work, with the loads that use its data, each of them included.
   std::map<std::size_t, std::set<std::size_t>> one_time_work{};
@@ -53,6 +56,14 @@ struct Recording {
   std::uint64_t units = 0;  // of those experiments
 
   bool needs_fresh_run(const Scenario& scenario) const;
+  /// It ignores what only the background changes.
+  DataFilter filter(std::vector<std::string> accepted = {}) const;
+};
+
+/// All that further experiments on a finding need to know of the load.
+struct RecordedFlows {
+  Flows flows;
+  Recording recording{};
 };
 
 /// Lets each replica do the one-time work, so that the experiments of a batch are all without it.

@@ -1,48 +1,44 @@
 #include "harness/directed/races/replay.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <charconv>
 #include <ranges>
-#include <span>
 #include <utility>
 
 #include "core/cancellation.hpp"
+#include "core/digest.hpp"
 #include "core/scenario.hpp"
+#include "core/sqlite_event.hpp"
 #include "harness/directed/races/recording.hpp"
 
 namespace lockstep::directed {
 namespace {
 
 constexpr std::size_t repeats_to_find_limit = 6;
-constexpr int most_removals = 48;
-/// More requests seldom make a request read more, once it has its effect.
-constexpr std::size_t largest_state_for_same_data = 64;
 constexpr Duration time_to_end_late_work = 10s;
 constexpr int too_many_requests = 429;
-
-/// The requests with all that they need, in their order and without `load` itself.
-LoadNumbers with_needs(LoadNumbers state, std::size_t load, const NeedHints& hints,
-                       bool with_likely) {
-  const auto add = [&](const std::map<std::size_t, LoadNumbers>& needs, std::size_t of) {
-    if (needs.contains(of)) std::ranges::copy(needs.at(of), std::back_inserter(state));
-  };
-  add(hints.session, load);
-  std::set<std::size_t> all;
-  for (state.push_back(load); !state.empty();) {
-    const std::size_t next = state.back();
-    state.pop_back();
-    if (next > load || !all.insert(next).second) continue;
-    add(hints.certain, next);
-    if (with_likely) add(hints.likely, next);
-  }
-  all.erase(load);
-  return {all.begin(), all.end()};
-}
 
 bool refuses_any(const Outcome& outcome, const LoadNumbers& loads) {
   return std::ranges::any_of(unit_log_of(outcome).units, [&](const UnitRun& run) {
     return !run.unit.is_job() && run.was_refused && std::ranges::count(loads, run.unit.load) > 0;
   });
+}
+
+bool uses_no_sql_server(const std::vector<Outcome>& outcomes) {
+  bool has_sqlite = false;
+  bool has_store = false;
+  for (const Outcome& outcome : outcomes) {
+    const EventLog& log = *outcome.record.events;
+    for (const Event& event : log.events) {
+      if (!log.is_from_application(event)) continue;
+      if (is_sql(event.protocol)) return false;
+      has_sqlite |= is_sqlite(event);
+      has_store |= event.connection && event.protocol != Protocol::http;
+    }
+  }
+  return has_sqlite || !has_store;
 }
 
 bool changes_as_much(const ReplayedRequest& now, const ReplayedRequest& earlier) {
@@ -51,91 +47,6 @@ bool changes_as_much(const ReplayedRequest& now, const ReplayedRequest& earlier)
 }
 
 }  // namespace
-
-/// The search for the state of one request.
-class Replay::StateSearch {
- public:
-  StateSearch(Replay& replay, std::size_t load, const ReplayedRequest& recorded,
-              const NeedHints& hints)
-      : replay_(replay),
-        load_(load),
-        recorded_(recorded),
-        hints_(hints),
-        wanted_(with_needs({}, load, hints, false)) {
-    std::erase_if(wanted_, [&](std::size_t one) { return hints.refused.contains(one); });
-  }
-
-  std::optional<LoadNumbers> find() {
-    const std::vector<LoadNumbers> states = growing_states();
-    const LoadNumbers* best = &states.front();
-    Likeness best_likeness = Likeness::none;
-    for (const LoadNumbers& state : states) {
-      if (CancellationScope::is_cancelled()) return std::nullopt;
-      if (best_likeness == Likeness::same_data ||
-          (best_likeness == Likeness::same_response && state.size() > largest_state_for_same_data))
-        break;
-      const Likeness found = likeness(state);
-      if (found <= best_likeness) continue;
-      best = &state;
-      best_likeness = found;
-    }
-    LoadNumbers smallest =
-        best_likeness == Likeness::none ? *best : without_needless(*best, best_likeness);
-    if (best_likeness >= Likeness::same_changes) return smallest;
-    // The programs of a batch remember the replay, so they skip the work that they do only once.
-    std::set<LoadNumbers> tried;
-    for (const LoadNumbers* state : {&std::as_const(smallest), best, &states.back()}) {
-      if (tried.insert(*state).second && likeness(*state, true) >= Likeness::same_changes)
-        return *state;
-    }
-    return std::nullopt;
-  }
-
- private:
-  Likeness likeness(const LoadNumbers& state, bool is_fresh = false) {
-    return replay_.likeness_in(replay_.run_after(state, load_, is_fresh), recorded_, wanted_);
-  }
-
-  /// A test's own requests come just before it, and a login is the same as for the previous
-  /// request. The last state has all earlier requests that have an effect.
-  std::vector<LoadNumbers> growing_states() const {
-    const std::span earlier(hints_.with_effect.begin(),
-                            std::ranges::lower_bound(hints_.with_effect, load_));
-    std::vector<LoadNumbers> states{with_needs({}, load_, hints_, true)};
-    for (std::size_t count = 0; count < 2 * earlier.size() || count == 0; count = 2 * count + 1) {
-      LoadNumbers state = replay_.latest_state_;
-      std::ranges::copy(earlier.last(std::min(count, earlier.size())), std::back_inserter(state));
-      state = with_needs(std::move(state), load_, hints_, true);
-      if (std::ranges::count(states, state) == 0) states.push_back(std::move(state));
-    }
-    return states;
-  }
-
-  /// It removes from the end, because a batch keeps the state of the requests before that.
-  LoadNumbers without_needless(LoadNumbers state, Likeness least) {
-    int removals = 0;
-    for (std::size_t count = std::max<std::size_t>(state.size() / 2, 1); count > 0; count /= 2) {
-      for (std::size_t end = state.size(); end > 0 && removals < most_removals;) {
-        const std::size_t begin = end - std::min(count, end);
-        LoadNumbers rest = state;
-        rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(begin),
-                   rest.begin() + static_cast<std::ptrdiff_t>(end));
-        rest = with_needs(std::move(rest), load_, hints_, false);
-        end = begin;
-        if (rest.size() == state.size()) continue;
-        ++removals;
-        if (likeness(rest) >= least) state = std::move(rest);
-      }
-    }
-    return state;
-  }
-
-  Replay& replay_;
-  const std::size_t load_;
-  const ReplayedRequest& recorded_;
-  const NeedHints& hints_;
-  LoadNumbers wanted_;  // They give it its session, its tokens and its IDs.
-};
 
 Replay::Replay(const Outcome& busy, Experiments& fresh)
     : has_seen_lock(!busy.record.beliefs.empty()),
@@ -177,21 +88,43 @@ std::vector<ReplayedRequest> Replay::requests_in(const Outcome& outcome) {
   return replayed_requests_of(outcome, written_, background_);
 }
 
+std::vector<Outcome> Replay::run_paths(const LoadNumbers& loads, Experiments& runs,
+                                       bool has_other_timing) {
+  std::vector<Outcome> outcomes;
+  for (const HistoryPath& path : history.paths_of(loads)) {
+    const Scenario scenario = with_order(setup_, order_of(path.loads, path.shared));
+    outcomes.push_back(runs.run_one(has_other_timing ? with_other_timing(scenario) : scenario));
+    if (!has_data(outcomes.back())) break;
+  }
+  return outcomes;
+}
+
+std::vector<ReplayedRequest> Replay::requests_in_all(const std::vector<Outcome>& outcomes) {
+  std::vector<ReplayedRequest> requests;
+  if (!has_data(outcomes.back())) return requests;
+  for (const Outcome& outcome : outcomes) written_.merge(written_objects(outcome, background_));
+  for (const Outcome& outcome : outcomes)
+    std::ranges::move(requests_in(outcome), std::back_inserter(requests));
+  return requests;
+}
+
 std::vector<ReplayedRequest> Replay::send_all(const LoadNumbers& loads) {
-  const Outcome outcome = run(order_of(loads, 0));
-  obstacle = obstacle_of(outcome);
+  const std::vector<Outcome> outcomes = run_paths(loads, batch_ ? *batch_ : fresh_, false);
+  obstacle = obstacle_of(outcomes.back());
   if (!obstacle.empty()) return {};
+  ignores_sql_servers = uses_no_sql_server(outcomes);
   // The last requests may still be at work, which must not count as the background.
   Order idle = order_of({}, 0);
   idle.delay = time_to_end_late_work;
   background_ = background_of(run(idle));
-  return requests_in(outcome);
+  return requests_in_all(outcomes);
 }
 
-/// In the batch, the programs' memory could turn one error into another.
+/// In the same batch, the programs' memory could turn one error into another.
 void Replay::find_varying_terms(const LoadNumbers& loads, std::vector<ReplayedRequest>& replayed) {
+  const std::unique_ptr<Experiments> other = fresh_.start_batch();
   const std::vector<ReplayedRequest> again =
-      requests_in(fresh_.run_one(with_other_timing(with_order(setup_, order_of(loads, 0)))));
+      requests_in_all(run_paths(loads, other ? *other : fresh_, true));
   for (std::size_t i = 0; i < again.size(); ++i) {
     if (likeness_of(again[i], replayed[i]) < Likeness::same_changes ||
         again[i].has_changed_data() != replayed[i].has_changed_data())
@@ -238,7 +171,28 @@ bool Replay::has_effect_after(const LoadNumbers& state, std::size_t load,
 
 std::optional<LoadNumbers> Replay::smallest_state(std::size_t load, const ReplayedRequest& recorded,
                                                   const NeedHints& hints) {
-  std::optional<LoadNumbers> state = StateSearch(*this, load, recorded, hints).find();
+  const auto send = [&](const LoadNumbers& state, const LoadNumbers& wanted, bool is_fresh) {
+    const Outcome outcome = run_after(state, load, is_fresh);
+    StateResult result{likeness_in(outcome, recorded, wanted)};
+    for (const UnitRun& run : unit_log_of(outcome).units) {
+      if (run.was_refused) result.refused.insert(run.unit.load);
+    }
+    return result;
+  };
+  Digest behavior;
+  behavior.fold(recorded.summary.kind);
+  const std::string key = fmt::format("{} {:016x}", load, behavior.value());
+  const auto is_earlier = [&](std::size_t one) {
+    return groups_.contains(one) && history.precedes(one, load);
+  };
+  std::optional<LoadNumbers> state;
+  if (const auto known = known_states.find(key);
+      known != known_states.end() && std::ranges::all_of(known->second, is_earlier) &&
+      with_needs(known->second, load, hints, false) == known->second &&
+      send(known->second, {}, false).likeness >= Likeness::same_changes)
+    state = known->second;
+  if (!state) state = find_smallest_state({load, hints, history, latest_state_, send});
+  if (state && !CancellationScope::is_cancelled()) known_states[key] = *state;
   if (state && !state->empty()) latest_state_ = *state;
   return state;
 }

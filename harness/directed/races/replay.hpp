@@ -9,20 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/directed/races/replayed_request.hpp"
+#include "harness/directed/races/state_search.hpp"
 
 namespace lockstep::directed {
 
-/// What suggests that a request needs earlier ones. A load without an entry has none.
-struct NeedHints {
-  std::map<std::size_t, LoadNumbers> certain{};
-  /// Those that gave it its cookies. A request may work without them, but then each of two copies
-  /// would begin a session of its own.
-  std::map<std::size_t, LoadNumbers> session{};
-  std::map<std::size_t, LoadNumbers> likely{};
-  LoadNumbers with_effect{};  // all requests that may change data or cookies
-  std::set<std::size_t> refused{};
-};
+/// What earlier searches have found, by a request's number and by what it did.
+using KnownStates = std::map<std::string, LoadNumbers>;
 
 /// What happens if a request is sent several times.
 struct RepeatResults {
@@ -61,10 +53,17 @@ class Replay {
   Duration late_work{};  // see Order
   std::string obstacle;
   bool has_seen_lock = false;
+  /// The programs have used SQLite or no store at all, and no SQL server.
+  bool ignores_sql_servers = false;
+  RequestHistory history;
+  KnownStates known_states;  // Each is tried first, and `smallest_state` adds to them.
 
  private:
-  class StateSearch;
-
+  /// One for each test, or one for a whole visit. It ends at the first that has no data.
+  std::vector<Outcome> run_paths(const LoadNumbers& loads, Experiments& runs,
+                                 bool has_other_timing);
+  /// Empty if a run has no data.
+  std::vector<ReplayedRequest> requests_in_all(const std::vector<Outcome>& outcomes);
   Order order_of(const LoadNumbers& loads, std::size_t uncompared) const;
   Outcome run(const Order& order, bool is_fresh = false);
   Outcome run_after(LoadNumbers state, std::size_t load, bool is_fresh = false);

@@ -100,6 +100,14 @@ std::map<std::string, ResponseTerms> terms_of_responses(const UnitLog& log) {
   return responses;
 }
 
+std::string plain_body_of(const OrderedUnit& request, const UnitLog& log) {
+  const auto found = std::ranges::find_if(log.data, [&](const DataItem& item) {
+    return item.object == responses_object && item.fields.contains("body") &&
+           item.fields.at(request_field) == request_label(request);
+  });
+  return found == log.data.end() ? "" : found->fields.at("body");
+}
+
 /// The later parts of a key may be a user's name or a random word.
 std::string outline_of_key(const std::string& name) {
   const auto is_separator = [](char c) { return c == ':' || c == '/'; };
@@ -143,6 +151,7 @@ std::vector<ReplayedRequest> replayed_requests_of(const Outcome& serial,
     if (!run.unit.is_job()) {
       requests.push_back({.summary = std::move(summary),
                           .response = {std::move(responses[request_label(run.unit)])}});
+      if (run.was_refused) requests.back().error = plain_body_of(run.unit, *log.units);
     } else if (summary.has_succeeded) {
       requests.back().jobs += summary.kind;
     }

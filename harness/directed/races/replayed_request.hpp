@@ -22,6 +22,7 @@ struct ReplayedRequest {
   std::map<std::string, std::string> cookies{};  // that it sets; empty for one that it deletes
   ReplayedResponse response{};
   std::string media_type{};  // of that response
+  std::string error{};       // the store's latest
   bool empties_table = false;
 
   bool has_changed_data() const { return !changed.empty() || !summary.changes.empty(); }

@@ -127,6 +127,12 @@ SerialOrders SerialOrders::for_runs(Experiments& runs) const {
   return copy;
 }
 
+SerialOrders SerialOrders::with_only(std::function<bool(const DataItem&)> is_compared) const {
+  SerialOrders copy = *this;
+  copy.is_compared_ = std::move(is_compared);
+  return copy;
+}
+
 SerialOrders SerialOrders::without_accepted() const {
   SerialOrders copy = *this;
   copy.filter_ = DataFilter();
@@ -151,6 +157,7 @@ Data SerialOrders::data_of(const Outcome& outcome, const std::set<std::string>& 
   std::erase_if(data, [&](const DataItem& item) {
     return item.object == responses_object && refused.contains(item.fields.at(request_field));
   });
+  if (is_compared_) std::erase_if(data, std::not_fn(is_compared_));
   if (compares_series(outcome)) drop_responses_of_early_steps(data, outcome);
   Data changes = filter_.changes_in(data, period_of(outcome));
   // A request that is refused may still extend its session.
@@ -350,6 +357,14 @@ Comparison SerialOrders::compare(const Outcome& interleaved, const Order& race) 
     found.differences = differences_in_sealed_values(found.blind, interleaved.scenario, *fresh_);
   if (!found.differences.empty()) found.status = Status::violated;
   return found;
+}
+
+Comparison SerialOrders::compare(const Outcome& interleaved, const std::vector<Order>& orders) {
+  if (!has_data(interleaved))
+    return {.status = Status::unknown, .obstacle = obstacle_of(interleaved)};
+  std::vector<Allowed> allowed;
+  for (const Order& order : orders) allowed.push_back({order});
+  return compare_with(interleaved, allowed);
 }
 
 Comparison SerialOrders::compare_data(const Outcome& interleaved, const Order& race) {

@@ -2,6 +2,7 @@
 // Uses a program as its own specification: an interleaving must leave what one serial order of its
 // units leaves. Line-Up (Burckhardt and others, 2010) has the same oracle.
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,6 +35,9 @@ class SerialOrders {
   /// The same knowledge of what varies, and the same repeats, for runs that are made elsewhere.
   SerialOrders for_runs(Experiments& runs) const;
 
+  /// The same comparison of only some items.
+  SerialOrders with_only(std::function<bool(const DataItem&)> is_compared) const;
+
   /// From now on, the response headers count in which these runs pass on a value of a store, and
   /// those that depend on the order and on nothing else.
   void compare_stored_headers(const std::vector<Outcome>& serial_runs);
@@ -41,6 +45,8 @@ class SerialOrders {
   /// `race` has the same units as the interleaving, perhaps on other replicas. A cycle of reads and
   /// writes on a value that cannot be compared is a difference too.
   Comparison compare(const Outcome& interleaved, const Order& race);
+  /// Compares it with exactly these orders.
+  Comparison compare(const Outcome& interleaved, const std::vector<Order>& orders);
   /// Makes the further runs that a difference is worth, and allows what they show to be harmless:
   /// IDs from a counter, the effects of the delay alone, and random choices among few values.
   Comparison examine(const Outcome& interleaved);
@@ -71,6 +77,7 @@ class SerialOrders {
   void ignore_what_differs(const Outcome& serial, const Outcome& other);
 
   DataFilter filter_;
+  std::function<bool(const DataItem&)> is_compared_;
   Experiments* runs_;
   Experiments* repeats_;
   Experiments* fresh_;

@@ -129,7 +129,7 @@ Task<void> LoadGenerator::warm_up(Env& env) {
   std::set<std::string> groups;
   for (const Load& load : deployment_.loads) {
     if ((load.steps.empty() && !load.source) || !groups.insert(load.group).second) continue;
-    const HttpStep step{.method = "OPTIONS", .path = "/lockstep/warms/up/"};
+    const HttpStep step{.method = "OPTIONS", .path = warm_up_path};
     const std::vector<NodeId> replicas = nodes_.of_group(load.group);
     for (const NodeId replica : replicas) {
       HttpCall call = http_call_of(step, {}, replica, deployment_.find(load.group)->ready.port);
@@ -378,13 +378,12 @@ Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
     const std::string command = fill_in(sender.load.command, values);
     requests_[index].text = command;
     requests_[index].reply = "it did not end";
-    const std::size_t number = origins_[index].load;
-    programs::Program program =
-        sender.load.source ? start_tests(sender, number) : program_in(group, command);
-    const Result<ToolResult> result = co_await tools_.run(sender.env, std::move(program));
+    Task<Result<ToolResult>> running = sender.load.source
+                                           ? run_tests(sender, index)
+                                           : tools_.run(sender.env, program_in(group, command));
+    const Result<ToolResult> result = co_await std::move(running);
     if (!result) break;
     requests_[index].reply = result->describe();
-    if (sender.load.source) progress_[number].failures_of_tests = failures_in(*result);
     sender.answer = {.was_refused = !result->succeeded()};
     sender.answer.responses.push_back({.status = result->ending.describe()});
     const bool has_failed = result->ending.status == exit_code_of_failure;

@@ -23,6 +23,9 @@ namespace lockstep::deployment {
 /// The node of all senders that run no command.
 constexpr const char* http_load_node = "load";
 
+/// The request that makes a replica load its routes asks for this path, which does not exist.
+constexpr const char* warm_up_path = "/lockstep/warms/up/";
+
 /// How long one request of the load can take, with all its steps and retries.
 Duration longest_request(const Load& load);
 
@@ -171,7 +174,9 @@ class LoadGenerator {
   Task<bool> send_with_needs(Sender& sender, OrderedUnit unit, std::set<std::size_t>& sent);
   Task<void> send_recorded(Sender& sender, std::size_t index);
   Task<HttpAnswer> send_statement(Sender& sender, RecordedRequest request, Variables values);
-  programs::Program start_tests(const Sender& sender, std::size_t load);
+  Task<Result<ToolResult>> run_tests(Sender& sender, std::size_t index);
+  void connect_tests(NodeId tests);
+  Task<void> end_silent_tests(Env& tests, std::size_t load);
   void add_recording(std::size_t load, const EventLog& log, LoadEvidence& evidence) const;
   void note_recovery(NodeId replica, WorldTime sent, const std::string& text,
                      const HttpAnswer& answer);
@@ -197,6 +202,7 @@ class LoadGenerator {
   std::set<const Sender*> busy_senders_;  // of commands, whose nodes run one program at a time
   std::deque<Ordered> ordered_;
   SuiteWatch suites_;
+  WorldTime last_message_of_tests_{};
   bool is_sending_statement_ = false;
   enum class WarmUp : std::uint8_t { none, due, running } warm_up_ = WarmUp::none;
   std::size_t files_of_warm_up_ = 0;

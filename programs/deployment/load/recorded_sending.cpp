@@ -1,14 +1,12 @@
-// The part of LoadGenerator that runs a team's tests, and sends recorded requests.
+// The part of LoadGenerator that sends recorded requests.
 #include <fmt/format.h>
 
 #include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/load/cookie_jar.hpp"
 #include "programs/deployment/load/load_generator.hpp"
-#include "programs/deployment/recorded/hidden_values.hpp"
-#include "programs/deployment/recorded/linking.hpp"
+#include "programs/deployment/recorded/fixture_statements.hpp"
 #include "programs/deployment/recorded/recorded_loads.hpp"
-#include "programs/deployment/recorded/unsent_requests.hpp"
-#include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/recorded/recorded_request.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -83,6 +81,13 @@ RequestResult result_of(const RecordedRequest& request, const HttpAnswer& answer
                                                                         : RequestResult::unknown;
 }
 
+/// A program may serve several ports, such as one for its administrators. Returns 0 for none.
+std::uint16_t port_named_in(const RecordedRequest& request) {
+  const std::string* const host = value_in(request.headers, "host");
+  if (host == nullptr) return 0;
+  return number_in<std::uint16_t>(host->substr(host->rfind(':') + 1)).value_or(0);
+}
+
 std::string with_doubled_quotes(const std::string& text) {
   std::string doubled;
   for (const char c : text) doubled.append(c == '\'' ? 2 : 1, c);
@@ -90,54 +95,6 @@ std::string with_doubled_quotes(const std::string& text) {
 }
 
 }  // namespace
-
-/// The tests find each program on its port of localhost, as they do on a developer's machine.
-programs::Program LoadGenerator::start_tests(const Sender& sender, std::size_t load) {
-  progress_[load].node_of_tests = sender.env.name();
-  for (const NodeGroup& program : deployment_.programs) {
-    if (program.ready.port != 0)
-      run_.forwards.push_back({program.ready.port, nodes_.of_group(program.name).front()});
-  }
-  run_.tap = [this, tests = sender.env.id(), usual = run_.tap](Env& env,
-                                                               const programs::ConnectionEnd& end) {
-    const Nodes::Member* const peer = nodes_.find(end.peer);
-    const bool is_recorded = env.id() == tests && !end.is_server && peer != nullptr &&
-                             !peer->is_service && peer->group->ready.port == end.ports.to;
-    return is_recorded ? suites_.watch(env, peer->group->name, usual(env, end)) : usual(env, end);
-  };
-  NodeGroup group = *deployment_.find(sender.load.group);
-  group.directory = sender.load.source->directory;
-  set_variables(group.environment, sender.load.source->environment);
-  const Variables address{{"host", "localhost"}, {"port", std::to_string(group.ready.port)}};
-  return program_in(group, fill_in(sender.load.command, address));
-}
-
-void LoadGenerator::add_recording(std::size_t load, const EventLog& log,
-                                  LoadEvidence& evidence) const {
-  const Load& settings = deployment_.loads[load];
-  evidence.senders = 1;
-  evidence.differs_by_request = false;
-  if (const std::optional<RecordedRequest>& request = settings.recorded) {
-    evidence.kind = request->is_raced ? LoadEvidence::Kind::recorded : LoadEvidence::Kind::needed;
-    evidence.steps = {evidence.name = request->name};
-    evidence.needs = request->needs;
-    return;
-  }
-  evidence.kind = LoadEvidence::Kind::recording;
-  evidence.name = settings.source->har + settings.source->tests;
-  const Progress& progress = progress_[load];
-  if (progress.node_of_tests.empty()) return;
-  Exchanges exchanges = suites_.exchanges(progress.node_of_tests, log, deployment_);
-  evidence.unsent = take_unsent(exchanges);
-  RecordedRequests requests = renumbered(linked_requests(exchanges), deployment_.loads.size() + 1);
-  hide_known_secrets(requests, deployment_.secrets);
-  for (RecordedRequest& request : requests) {
-    request.recording = load + 1;
-    request.name = endpoint_of(request);
-  }
-  evidence.recorded = std::move(requests);
-  evidence.failures = progress.failures_of_tests;
-}
 
 /// Returns whether the last request has succeeded. `sent` has those whose state the sender has.
 Task<bool> LoadGenerator::send_with_needs(Sender& sender, OrderedUnit unit,
@@ -217,7 +174,7 @@ Task<HttpAnswer> LoadGenerator::send_statement(Sender& sender, RecordedRequest r
   answer.result = rows ? RequestResult::succeeded : RequestResult::failed;
   answer.text = rows ? "OK" : rows.error().text;
   answer.responses.emplace_back().status = rows ? 200 : 400;
-  answer.responses.back().body = rows_as_json(rows.value_or(Rows()));
+  answer.responses.back().body = rows ? rows_as_json(*rows) : answer.text;
   co_return answer;
 }
 
@@ -236,7 +193,10 @@ Task<void> LoadGenerator::send_recorded(Sender& sender, std::size_t index) {
     HttpStep step{request.method, request.target, request.body, headers_of(request, sent_cookies)};
     for (const auto& [name, value] : sender.load.source->headers)
       step.headers.emplace_back(name, fill_in(value, sender.values));
-    HttpCall call = http_call_of(step, values, replica, deployment_.find(load.group)->ready.port);
+    const std::uint16_t port = port_named_in(request);
+    const bool has_port = port != 0 && world_->node(replica).listens_on(port);
+    HttpCall call = http_call_of(step, values, replica,
+                                 has_port ? port : deployment_.find(load.group)->ready.port);
     call.timeout = load.timeout;
     call.cookies = &cookies;
     call.is_recorded = true;

@@ -182,6 +182,10 @@ class Linker {
     return std::nullopt;
   }
 
+  bool is_undone(std::size_t source, const RecordedRequest& request) const {
+    return exchanges_[source - 1].undone_at <= request.position;
+  }
+
   void add_links(RecordedRequest& request, const std::vector<RequestValue>& values,
                  const ResponseValues& responses) const {
     std::vector<ValueChange> changes;
@@ -193,7 +197,7 @@ class Linker {
       std::optional<ResponseLink> link = link_to_cookie(value, request.number - 1);
       if (!link) link = responses.link_for(value, request.target);
       if (!link) link = link_by_name(value, request);
-      if (!link) continue;
+      if (!link || (link->source != 0 && is_undone(link->source, request))) continue;
       const auto number = std::ranges::find(request.links, *link) - request.links.begin() + 1;
       if (number > std::ssize(request.links)) request.links.push_back(*link);
       changes.push_back({value, fmt::format("{}{}}}", link_mark, number)});

@@ -1,17 +1,15 @@
 #include "programs/deployment/recorded/suite_watch.hpp"
 
-#include <fmt/format.h>
-
-#include <nlohmann/json.hpp>
+#include <functional>
 
 #include "core/cut.hpp"
 #include "core/point.hpp"
 #include "core/sorting.hpp"
-#include "formats/protocols/sql_tokens.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/load/content_coding.hpp"
 #include "programs/deployment/load/web_text.hpp"
-#include "programs/deployment/recorded/recorded_request.hpp"
+#include "programs/deployment/recorded/fixture_statements.hpp"
+#include "programs/deployment/recorded/suite_history.hpp"
 #include "programs/deployment/text.hpp"
 #include "sim/world.hpp"
 
@@ -20,58 +18,11 @@ namespace {
 
 constexpr std::size_t largest_recorded_connection = 256 << 20;
 
-std::string quoted_parameter(const Datum& value, Protocol dialect) {
-  if (value.is_null()) return "NULL";
-  if (value.type == Datum::Type::number) return value.bytes;
-  std::string quoted = "'";
-  for (const char c : value.bytes)
-    quoted.append(c == '\'' || (c == '\\' && dialect == Protocol::mysql) ? 2 : 1, c);
-  return quoted + "'";
-}
-
-std::string statement_with_parameters(const Event& event) {
-  std::string text;
-  std::size_t copied = 0;
-  for (const protocols::SqlToken& token : protocols::sql_tokens(event.statement, event.protocol)) {
-    if (token.parameter == 0 || token.parameter > event.parameters.size()) continue;
-    const auto at = static_cast<std::size_t>(token.source.data() - event.statement.data());
-    text += event.statement.substr(copied, at - copied);
-    text += quoted_parameter(event.parameters[token.parameter - 1], event.protocol);
-    copied = at + token.source.size();
-  }
-  return text + event.statement.substr(copied);
-}
-
-Exchange exchange_of_statement(const Event& event) {
-  Exchange exchange{group_of_node(event.server), {.target = event.database}, {.status = 200}};
-  protocols::WholeHttpMessage& request = exchange.request;
-  if (event.protocol == Protocol::redis) {
-    request.method = redis_method;
-    request.body = event.name;
-    for (const Datum& word : event.parameters) request.body += " " + percent_encoded(word.bytes);
-  } else {
-    request.method = sql_method;
-    request.body = statement_with_parameters(event);
-  }
-  for (const DataAccess& access : event.accesses) {
-    for (const std::vector<Field>* fields : {&access.values, &access.where}) {
-      for (const Field& field : *fields)
-        request.headers.emplace_back(field.name, field.value.bytes);
-    }
-  }
-  exchange.response.body = rows_as_json(event.result.rows);
-  exchange.response.headers = {{"table", event.accesses.empty() ? "" : event.accesses[0].object},
-                               {"columns", fmt::to_string(fmt::join(event.result.columns, ","))}};
+Exchange with_plain_messages(Exchange exchange) {
+  decompress_body(exchange.request);
+  decompress_body(exchange.response);
+  exchange.request.target = target_of_url(exchange.request.target);
   return exchange;
-}
-
-/// A query matters too, because a test may read a token from the database.
-bool is_replayable(const Event& event) {
-  const bool reads = event.action == Event::Action::read && !event.result.rows.empty();
-  const bool writes = may_change(event) && event.action != Event::Action::commit &&
-                      (event.committed_by || event.accesses.empty());
-  return (is_sql(event.protocol) || event.protocol == Protocol::redis) && event.result.is_ok() &&
-         !is_preamble(event) && (reads || writes);
 }
 
 }  // namespace
@@ -115,43 +66,48 @@ std::unique_ptr<programs::Tap> SuiteWatch::watch(Env& tests, std::string group,
   return std::make_unique<CopyingTap>(tests, connections_.back(), std::move(tap));
 }
 
+void SuiteWatch::add_in_process_calls(Env& tests, const programs::Run& run,
+                                      const std::string& group) {
+  for (InProcessCall& call : calls_[tests.name()] = in_process_calls_of(tests, run)) {
+    if (!call.exchange) continue;
+    call.exchange = with_plain_messages(std::move(*call.exchange));
+    call.exchange->group = group;
+  }
+}
+
 Exchanges SuiteWatch::exchanges(const std::string& node, const EventLog& log,
                                 const Deployment& deployment) const {
-  std::vector<std::pair<WorldTime, Exchange>> timed;
+  SuiteHistory history;
+  std::vector<std::pair<WorldTime, std::function<void()>>> steps;
   for (const std::shared_ptr<Traffic>& traffic : connections_) {
     std::string_view rest = traffic->received;
     for (const auto& [time, request] : traffic->requests) {
-      Exchange exchange{traffic->group, request,
-                        protocols::take_http_response(rest, request.method)};
       if (traffic->node != node) break;
-      decompress_body(exchange.request);
-      decompress_body(exchange.response);
-      exchange.request.target = target_of_url(request.target);
-      timed.emplace_back(time, std::move(exchange));
+      const Exchange exchange = with_plain_messages(
+          {traffic->group, request, protocols::take_http_response(rest, request.method)});
+      steps.emplace_back(time, [&history, exchange] { history.add_request(exchange); });
+    }
+  }
+  bool is_in_process = false;
+  if (const auto calls = calls_.find(node); calls != calls_.end()) {
+    for (const InProcessCall& call : calls->second) {
+      is_in_process |= call.exchange.has_value();
+      steps.emplace_back(call.from, [&] { history.add_call(call); });
     }
   }
   for (const Event& event : log.events) {
     const NodeGroup* const service = deployment.find(group_of_node(event.server));
-    if (event.client == node && service != nullptr && service->kind != nullptr &&
-        is_replayable(event))
-      timed.emplace_back(event.sent, exchange_of_statement(event));
+    if (event.client != node || service == nullptr || service->kind == nullptr ||
+        (!is_sql(event.protocol) && event.protocol != Protocol::redis))
+      continue;
+    steps.emplace_back(event.sent, [&, service] {
+      history.add_statement(event, is_in_process ? exchange_in_prepared_database(event, *service)
+                                                 : exchange_of_statement(event));
+    });
   }
-  sort_stably_by(timed, &decltype(timed)::value_type::first);
-  Exchanges all;
-  for (auto& [time, exchange] : timed) {
-    exchange.position = all.size() + 1;
-    all.push_back(std::move(exchange));
-  }
-  return all;
-}
-
-std::string rows_as_json(const std::vector<std::vector<Datum>>& rows) {
-  nlohmann::json json = nlohmann::json::array();
-  for (const std::vector<Datum>& row : rows) {
-    json.emplace_back();
-    for (const Datum& value : row) json.back().push_back(value.bytes);
-  }
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  sort_stably_by(steps, &decltype(steps)::value_type::first);
+  for (const auto& [time, step] : steps) step();
+  return std::move(history).take();
 }
 
 Words failures_in(const ToolResult& tests) {
@@ -163,7 +119,8 @@ Words failures_in(const ToolResult& tests) {
   for (const std::string& line : output) {
     const std::string plain(stripped(decode_text(line).value_or(line), " \t\r\n-"));
     const bool names_failure = std::ranges::any_of(
-        std::array{"FAIL", "ERROR", "not ok", "error:", "✖", "✗"}, [&](std::string_view word) {
+        std::array{"FAIL", "ERROR", "not ok", "error:", "✖", "✗", "✕", "×", "●"},
+        [&](std::string_view word) {
           return plain.starts_with(word) && plain.size() > word.size();
         });
     if (names_failure && failures.size() < most_lines) add_once(failures, cut(plain, longest_line));

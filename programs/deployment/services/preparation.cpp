@@ -24,6 +24,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr Duration longest_preparation = 30min;  // simulated
+/// Computing takes no simulated time, so a step that sends fewer messages in this period only
+/// waits.
+constexpr Duration period_of_progress = 2min;
+constexpr std::uint64_t fewest_messages_of_progress = 2000;
 /// No node has this name.
 constexpr const char* length_file = "/.seconds";
 
@@ -112,6 +116,7 @@ class Preparation {
     }
     const auto main = [this](Env& env) { return run_steps(env); };
     run_.add_host({"prepare", world_.add("prepare", main, start_date).id()});
+    run_.on_message = [this](NodeId, NodeId) { ++messages_; };
     world_.run_until(WorldTime{} + longest_preparation);
     if (!is_done_ && error_.empty()) error_ = "it did not end within 30 simulated minutes";
     std::ofstream(to + length_file)
@@ -168,6 +173,15 @@ class Preparation {
     if (result && !is_done_) give_up(env.name() + " " + result->describe());
   }
 
+  Task<void> end_waiting_step(Env& env) {
+    do {
+      co_await env.sleep_for(period_of_progress);
+    } while (std::exchange(messages_, 0) >= fewest_messages_of_progress);
+    if (is_done_) co_return;
+    give_up(fmt::format("{} did not end, and only waited for {}{}", step_,
+                        to_text(period_of_progress), tools_.last_error_of(env.id())));
+  }
+
   Task<void> run_steps(Env& env) {
     for (const auto& [id, member] : nodes_.all()) {
       while (!nodes_.has_started(world_.node(id))) {
@@ -176,7 +190,10 @@ class Preparation {
         co_await env.sleep_for(10ms);
       }
     }
+    env.spawn(end_waiting_step(env));
     for (PreparationStep& step : steps_of(deployment_)) {
+      step_ = step.title;
+      messages_ += fewest_messages_of_progress;
       const bool succeeded = co_await run_step(env, std::move(step));
       if (!succeeded) co_return;
     }
@@ -229,6 +246,8 @@ class Preparation {
   std::set<NodeId> serving_;
   std::string error_;
   std::string full_node_;
+  std::string step_;  // that is running
+  std::uint64_t messages_ = 0;
   bool is_done_ = false;
   WorldTime ended_at_{};
   sim::World world_;  // last, because its nodes use the other members

@@ -208,7 +208,7 @@ TEST_F(AppDrafts, AHarFileIsTheLoadAndTestsAreOfferedInAComment) {
                              Not(HasSubstr("payments")), Not(HasSubstr("\nget = "))));
 }
 
-TEST_F(AppDrafts, ABaseUrlVariableKeepsItsPathAndInProcessTestsAreLeftOut) {
+TEST_F(AppDrafts, ABaseUrlVariableKeepsItsPathAndTestsOverTheNetworkComeFirst) {
   put_django();
   install(".venv/bin", {"pytest"});
   put({{"tests/conftest.py", "URL = os.getenv('SHOP_API_URL', 'https://shop.example/v1')\n"},
@@ -216,6 +216,27 @@ TEST_F(AppDrafts, ABaseUrlVariableKeepsItsPathAndInProcessTestsAreLeftOut) {
        {"tests/test_views.py", "import httpx\nfrom django.test import Client\n"}});
   EXPECT_THAT(draft(), AllOf(HasSubstr("-m pytest 'tests/test_the api.py'\""),
                              HasSubstr("\nenv.SHOP_API_URL = \"http://localhost:8000/v1\"")));
+}
+
+TEST_F(AppDrafts, TestsWithDjangosClientAreTheLoad) {
+  put_django();
+  put({{"shop/tests/test_views.py", "from django.test import TestCase\nself.client.post('/a')\n"},
+       {"shop/tests/test_models.py", "from django.test import TestCase\n"}});
+  EXPECT_THAT(draft(),
+              HasSubstr("\ntests = \".venv/bin/python manage.py test shop.tests.test_views\""));
+}
+
+TEST_F(AppDrafts, ABrunoCollectionRunsInItsDirectory) {
+  put_django();
+  install("node_modules/.bin", {"bru"});
+  put({{"api/bruno.json", "{}"}, {"api/a.bru", "post {\n url: http://localhost:8000/a\n}"}});
+  EXPECT_THAT(draft(), HasSubstr("\ntests = \"cd api && ../node_modules/.bin/bru run\""));
+}
+
+TEST_F(AppDrafts, TheVariableThatSelectsTheDatabaseIsSet) {
+  put_django();
+  put({{"shop/settings.py", "if os.getenv('STORE') == 'postgres':\n  os.getenv('DB_HOST')\n"}});
+  EXPECT_THAT(draft(), HasSubstr("\nenv.STORE = \"postgres\""));
 }
 
 TEST_F(AppDrafts, TheApplicationTakesThePortThatTestsInUtf16HardCode) {

@@ -71,14 +71,15 @@ TEST_F(RecordedChoice, AnotherFlagSignSelectorOrEffectIsAnotherCase) {
 TEST_F(RecordedChoice, ASessionComesFromTheLoginThatRenewedItsCookie) {
   for (const char* value : {"guest", "ann", "ann", ""}) add("").cookies = {{"sid", value}};
   add("");
-  const directed::NeedHints hints = need_hints_of(recording.requests, recording.replayed);
+  const directed::NeedHints hints = need_hints_of(recording.requests, recording.replayed, {});
   EXPECT_THAT(hints.session.at(4), ElementsAre(2));
   EXPECT_FALSE(hints.session.contains(5));
 }
 
 TEST_F(RecordedChoice, ACookieThatEachResponseChangesComesFromTheFirst) {
   for (int i = 0; i < 20; ++i) add("").cookies = {{"data", std::to_string(i)}};
-  EXPECT_THAT(need_hints_of(recording.requests, recording.replayed).session.at(20), ElementsAre(1));
+  EXPECT_THAT(need_hints_of(recording.requests, recording.replayed, {}).session.at(20),
+              ElementsAre(1));
 }
 
 TEST_F(RecordedChoice, WithoutItsRecordedContentOnlyAChangeShowsThatAPostWorked) {

@@ -80,8 +80,8 @@ TEST(RacePlan, WritesThatEveryPageMakesAreRacedToo) {
   app.loads = 5;
   app.prepared = {{"session", 0}};
   const RaceResult result = compare(app);
-  EXPECT_THAT(entries_of(result), testing::IsSupersetOf({"session in POST /spend with itself",
-                                                         "session in GET /a with POST /spend"}));
+  EXPECT_THAT(result.findings.at(0).race->overlaps,
+              testing::IsSupersetOf({"POST /spend with itself", "GET /a with POST /spend"}));
   EXPECT_FALSE(result.ledger.entries().contains({LedgerKey::Kind::overlap, "GET /a with GET /b"}));
 }
 

@@ -29,7 +29,8 @@ inline std::vector<std::string> differing_objects(const RaceResult& result) {
 
 inline std::vector<std::string> entries_of(const RaceResult& result) {
   std::vector<std::string> entries;
-  std::ranges::transform(result.findings, std::back_inserter(entries), accepted_entry_of);
+  std::ranges::transform(result.findings, std::back_inserter(entries),
+                         [](const Finding& one) { return accepted_entry_of(*one.race); });
   return entries;
 }
 

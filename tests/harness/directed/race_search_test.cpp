@@ -229,15 +229,23 @@ TEST(RaceSearch, OnlyAFindingNeedsFreshRuns) {
   EXPECT_THAT(app.runs, testing::Contains(result.findings[0].run.scenario));
 }
 
-TEST(RaceSearch, AnEntryAcceptsOneRaceButNoOtherOnTheSameData) {
+TEST(RaceSearch, OneEntryAcceptsTheRacesWithOneCauseButNoneOfAnotherEndpoint) {
   FakeApplication app(loses_updates);
   app.loads = 2;
-  std::vector<std::string> entries = entries_of(compare(app));
-  EXPECT_THAT(entries, ElementsAre("sum in POST /1 with itself", "sum in POST /2 with itself",
-                                   "sum in POST /1 with POST /2"));
-  EXPECT_THAT(entries_of(compare(app, {.accepted = {entries[0]}})),
-              ElementsAre(entries[1], entries[2]));
+  const std::vector<std::string> entries = entries_of(compare(app));
+  EXPECT_THAT(entries, ElementsAre("sum among POST /1, POST /2"));
   EXPECT_THAT(compare(app, {.accepted = entries}), finds_no_difference());
+  app.loads = 3;
+  EXPECT_THAT(compare(app, {.accepted = entries}).findings.at(0).race->overlaps,
+              ElementsAre("POST /1 with POST /3", "POST /2 with POST /3", "POST /3 with itself"));
+}
+
+TEST(RaceSearch, AnEntryForOneOverlapAcceptsNoOtherOnTheSameData) {
+  FakeApplication app(loses_updates);
+  app.loads = 2;
+  EXPECT_THAT(
+      compare(app, {.accepted = {"sum in POST /1 with itself"}}).findings.at(0).race->overlaps,
+      ElementsAre("POST /1 with POST /2", "POST /2 with itself"));
 }
 
 TEST(RaceSearch, DamagedDataComesBeforeErrorsAndThoseBeforeResponses) {

@@ -5,7 +5,6 @@ may be killed at any moment.
 """
 
 import dis
-import importlib
 import os
 import sys
 import threading
@@ -49,16 +48,6 @@ def trace(frame: FrameType, _event: str, _argument: Any) -> Any:
     return trace
 
 
-def import_hidden_module() -> None:
-    """The system or the project may have a sitecustomize module too."""
-    sys.path.remove(os.path.dirname(__file__))
-    this = sys.modules.pop(__name__)
-    try:
-        importlib.import_module(__name__)
-    except ImportError:
-        sys.modules[__name__] = this
-
-
-import_hidden_module()
-threading.settrace(trace)
-sys.settrace(trace)
+def install() -> None:
+    threading.settrace(trace)
+    sys.settrace(trace)
