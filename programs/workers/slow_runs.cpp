@@ -9,6 +9,7 @@
 
 #include "core/cut.hpp"
 #include "core/sorting.hpp"
+#include "formats/text/color_codes.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -81,8 +82,10 @@ std::string SlowRunWatch::note(WorldTime now, Duration patience) const {
   std::vector<std::pair<std::string, LastLine>> newest(last_lines_.begin(), last_lines_.end());
   sort_stably(newest, [](const auto& a, const auto& b) { return a.second.at > b.second.at; });
   newest.resize(std::min(newest.size(), most_quoted_nodes));
-  for (const auto& [node, line] : newest)
+  for (auto& [node, line] : newest) {
+    remove_color_codes(line.text);
     text += fmt::format(" {} last printed \"{}\".", node, cut(mask(line.text), longest_last_line));
+  }
   return text;
 }
 

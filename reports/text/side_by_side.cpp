@@ -14,6 +14,8 @@
 namespace lockstep::reports {
 namespace {
 
+/// The page has the whole reply of a step that decides nothing.
+constexpr std::size_t longest_plain_reply = 160;
 constexpr std::size_t first_lane_column = 15;
 constexpr std::size_t lane_columns = 40;
 
@@ -62,7 +64,9 @@ std::string side_by_side_text(const Diagnosis& diagnosis, bool colour) {
     const std::string& text = detail.request.empty() ? step.text : detail.request;
     add(has_lane ? text : step.who + " " + text);
     if (!detail.meaning.empty()) add("(" + detail.meaning + ")");
-    if (!detail.reply.empty()) add("-> " + detail.reply);
+    if (!detail.reply.empty())
+      add("-> " +
+          (step.mark.empty() ? shortened(detail.reply, longest_plain_reply) : detail.reply));
     if (!detail.context.empty() &&
         std::exchange(contexts[detail.lane], detail.context) != detail.context) {
       add("(" + detail.context + ")");

@@ -21,6 +21,11 @@ constexpr std::size_t most_events_of_unit = 24;
 
 /// The bytes of an unknown protocol are shown as a hex dump shows them, with dots.
 std::string request_of(const Event& event) {
+  constexpr std::size_t longest_whole_query = 160;
+  constexpr std::size_t longest_brief_query = 600;
+  if (is_sql(event.protocol) && event.name == "SELECT" &&
+      event.statement.size() > longest_whole_query)
+    return shortened(protocols::brief_query(event), longest_brief_query);
   if (event.protocol != Protocol::unknown) return event.text;
   std::string bytes;
   for (const char byte : event.text) {

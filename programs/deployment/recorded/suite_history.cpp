@@ -13,7 +13,8 @@ namespace {
 
 bool is_replayable(const Event& event) {
   const bool reads = event.action == Event::Action::read && !event.result.rows.empty();
-  const bool writes = may_change(event) && event.action != Event::Action::commit;
+  const bool writes =
+      may_change(event) && event.action != Event::Action::commit && event.name != "ROLLBACK";
   return event.result.is_ok() && !is_preamble(event) && (reads || writes);
 }
 

@@ -19,6 +19,7 @@ class RolledBackTests : public testing::Test {
       event.statement = sql;
       event.result.status = EventResult::Status::ok;
       event.connection = event.transaction = 0;
+      if (event.name == "ROLLBACK") event.locks = {{LockOperation::Kind::release}};
       event.sent = now_ += 1ms;
       history_.add_statement(event, {"db", {.method = std::string(sql_method), .body = sql}});
     }
@@ -63,6 +64,12 @@ TEST_F(RolledBackTests, LoseTheFixturesThatNoRequestHasSeen) {
   send({"BEGIN", "SAVEPOINT one", "DELETE FROM a", "ROLLBACK TO SAVEPOINT one"});
   call("only");
   send({"DELETE FROM b"});
+  EXPECT_THAT(requests(), testing::ElementsAre("only"));
+}
+
+TEST_F(RolledBackTests, HaveNoStatementAboutASavepointAsAFixture) {
+  send({"BEGIN", "SAVEPOINT one", "ROLLBACK TO SAVEPOINT one", "RELEASE SAVEPOINT one"});
+  call("only");
   EXPECT_THAT(requests(), testing::ElementsAre("only"));
 }
 
