@@ -127,7 +127,10 @@ std::string tried_fix(const FailedRun& run, const Cause& cause, const Unit& stop
         "In an experiment, that index removed the race, and rejected no other request.",
         experiment.differences.front().object, tried.unique_key);
   }
-  std::string fix = cause.stores == Stores::sql_key ? "" : usual.fix;
+  // Neither an index nor a snapshot keeps the rival out of the window.
+  const bool is_untried = cause.stores == Stores::sql_key ||
+                          (cause.anomaly == Anomaly::read_skew && cause.stores == Stores::sql);
+  std::string fix = is_untried ? "" : usual.fix;
   if (fix.empty()) fix = general_fix(run, cause, stopped, usual.window);
   if (!tried.is_window_enough) fix = lock_around_everything;
   if (tried.isolation_level.empty()) return fix;

@@ -245,13 +245,14 @@ class RaceSearch {
     return {accepted.empty() ? LedgerStatus::held : LedgerStatus::excused};
   }
 
-  /// Unless the batch has passed its own check, only its violations count.
+  /// Unless the batch has passed its own check, only violations and fresh runs count.
   void add_results(const RaceGroup& group, const std::vector<LedgerEntry>& entries, bool is_checked,
                    const std::set<std::string>& used_entries, RaceResult& result) const {
     for (std::size_t i = 0; i < group.races.size(); ++i) {
       const Race& race = group.races[i];
       const bool counts =
-          i < entries.size() && (is_checked || entries[i].result == LedgerStatus::violated);
+          i < entries.size() && (is_checked || entries[i].result == LedgerStatus::violated ||
+                                 recording().needs_fresh_run(race.scenario));
       const LedgerEntry entry = is_settled(race) ? earlier_entry_of(race, result)
                                 : counts         ? entries[i]
                                                  : LedgerEntry{.obstacle = time_obstacle()};
