@@ -52,15 +52,17 @@ std::string key_of_search(const TestJob& job, const std::string& directory) {
                           base.clients, job.shard.index, job.shard.count, job.always_compares_data,
                           base.programs.start_date));
   digest.fold(base.programs.definition);
-  for (const auto& [name, value] : base.programs.environment) digest.fold(name + "=" + value);
-  for (const auto& [group, image] : base.programs.images) digest.fold(group + "=" + image);
+  for (const auto& [name, value] : base.programs.environment)
+    digest.fold(fmt::format("{}={}", name, value));
+  for (const auto& [group, image] : base.programs.images)
+    digest.fold(fmt::format("{}={}", group, image));
   for (const std::string& entry : job.accepted.typed) digest.fold(entry);
   return fmt::format("{:016x}.json", digest.value());
 }
 
 /// A damaged file only costs time.
 nlohmann::json content_of_cache(const std::filesystem::path& file) {
-  nlohmann::json json = nlohmann::json::parse(std::ifstream(file), nullptr, false);
+  const auto json = nlohmann::json::parse(std::ifstream(file), nullptr, false);
   return json.is_object() ? json : nlohmann::json::object();
 }
 

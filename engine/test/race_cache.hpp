@@ -22,7 +22,7 @@ class RaceCache {
   directed::SettledRaces races;
   bool has_other_files = false;  // than the test that settled those races
 
-  /// The next test of these files starts its search anew if this one `is_finished`.
+  /// The next test of these files repeats the whole search if this one `is_finished`.
   void save(const directed::SettledRaces& settled, bool is_finished) const;
   /// Saves the states, and keeps what the file says about races.
   void save_states() const;

@@ -12,10 +12,13 @@ lockstep-shard:
     - if [ -e lockstep-prepared.tar ]; then tar -xf lockstep-prepared.tar -C ~/.cache/lockstep; fi
     - rm -f lockstep-prepared.tar
     # The default branch gets the whole search for races. Other branches race only what has changed.
-    - mkdir -p lockstep-races && mv lockstep-races ~/lockstep-races
     - |
       incremental=
-      if [ "$CI_COMMIT_REF_NAME" != "$CI_DEFAULT_BRANCH" ]; then incremental=--incremental; cp -R ~/lockstep-races ~/.cache/lockstep/races; fi
+      if [ "$CI_COMMIT_REF_NAME" != "$CI_DEFAULT_BRANCH" ] && [ -d lockstep-races ]; then
+        incremental=--incremental
+        cp -RT lockstep-races ~/.cache/lockstep/races
+      fi
+      rm -rf lockstep-races
     - cd DIRECTORY
     # GUESS: install the servers, and what your programs need.
     - SETUP
@@ -29,8 +32,7 @@ lockstep-shard:
     - |
       out=lockstep-shards/${CI_NODE_INDEX:-1} code=0
       lockstep test -o "$out" --junit "$out/junit.xml" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" $incremental || code=$?
-      if [ -z "$incremental" ]; then rm -r ~/lockstep-races; mkdir -p ~/.cache/lockstep/races; cp -R ~/.cache/lockstep/races ~/lockstep-races; fi
-      mv ~/lockstep-races "$CI_PROJECT_DIR/lockstep-races"
+      [ ! -d ~/.cache/lockstep/races ] || cp -RT ~/.cache/lockstep/races "$CI_PROJECT_DIR/lockstep-races"
       find ~/.cache/lockstep/prepared -mindepth 2 -maxdepth 2 -type d ! -newer ~/lockstep-start -exec rm -rf {} +
       tar -cf "$CI_PROJECT_DIR/lockstep-prepared.tar" -C ~/.cache/lockstep prepared
       [ "$code" -le 2 ] || exit "$code"
@@ -39,7 +41,8 @@ lockstep-shard:
       when: always
       paths:
         - lockstep-prepared.tar
-    - key: lockstep-races-$CI_NODE_INDEX
+    - key: lockstep-races-$CI_COMMIT_REF_SLUG-$CI_NODE_INDEX
+      fallback_keys: [lockstep-races-$CI_DEFAULT_BRANCH-$CI_NODE_INDEX]
       unprotect: true  # Otherwise other branches could not read what the default branch has saved.
       paths:
         - lockstep-races

@@ -180,8 +180,8 @@ class FixTrials {
   static bool was_rejected_by_index(const Outcome& outcome) {
     return !has_data(outcome) ||
            std::ranges::any_of(outcome.record.events->events, [](const Event& event) {
-             return protocols::is_duplicate_key(event) &&
-                    event.result.text.find(index_name) != std::string::npos;
+             const std::size_t name = event.result.text.find(index_name);  // house: the server's
+             return protocols::is_duplicate_key(event) && name != std::string::npos;
            });
   }
 

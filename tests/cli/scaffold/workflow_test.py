@@ -211,6 +211,18 @@ class Cache(ScriptCase):
         status = (entries / "used").stat()
         self.assertEqual((status.st_uid, status.st_mode & 0o777), (owner, 0o700))
 
+    def test_gitlab_gives_only_another_branch_the_races_of_the_default_one(self):
+        text = self.workflow("gitlab")
+        self.use_entry_and_fail()
+        self.mock("lockstep", """cd ~/.cache/lockstep; echo "${@: -1}" $(ls races) >>~/calls
+            mkdir -p races; touch races/held""")
+        job = ["rm -rf ~/.cache/lockstep/races", command_with("incremental=", text),
+               command_with("lockstep test", text)]
+        for branch in "main", "topic", "main":
+            self.shell("\n".join(job), CI_COMMIT_REF_NAME=branch, CI_DEFAULT_BRANCH="main",
+                       CI_NODE_TOTAL="1")
+        self.assertEqual((self.top / "calls").read_text(), "1/1\n--incremental held\n1/1\n")
+
     def test_the_action_saves_its_build_before_the_test(self):
         steps = re.findall(r"uses: actions/(cache.*)@|action.sh\" (build|test)",
                            (ROOT / "action.yml").read_text())

@@ -6,6 +6,7 @@
 #include "harness/assess/plan/narrowed_plan.hpp"
 #include "harness/assess/plan/point_rules.hpp"
 #include "harness/assess/plan/point_trials.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "tests/harness/directed/fake_application.hpp"
 
 namespace lockstep::assess {
@@ -296,7 +297,9 @@ TEST(ProgramPlan, PartitionsPeersAsItDoesTheServersOfACluster) {
     }
   }
   const auto is_partition = [](const Trial& one) {
-    return !one.is_storm() && one.conditions.front().id == FaultId::server_partition;
+    return !one.is_storm() && std::ranges::any_of(one.conditions, [](const Condition& condition) {
+      return condition.recipe != nullptr && condition.recipe->kind == "partition";
+    });
   };
   EXPECT_TRUE(std::ranges::any_of(round, is_partition));
 }

@@ -271,9 +271,9 @@ class PatchingFinder:
     def find_spec(
         self, name: str, _path: object = None, _target: object = None
     ) -> ModuleSpec | None:
-        patch = self.patches.pop(name, None)
-        if patch is None:
+        if name not in self.patches:
             return None
+        patch = self.patches.pop(name)
         spec = importlib.util.find_spec(name)
         self.patches[name] = patch
         if spec is not None and spec.loader is not None:

@@ -1,5 +1,6 @@
 // A coupon that can be redeemed twice. With an argument, this file tests that server instead.
 "use strict";
+// @ts-expect-error Debian's package has no types.
 const store = require("redis").createClient({ url: "redis://127.0.0.1" });
 
 /** @type {import("node:http").RequestListener} */
@@ -19,6 +20,7 @@ async function main() {
     return;
   }
   await store.set("/coupons/17", "10 %");
+  // @ts-expect-error Debian's package has no types.
   await require("supertest")(redeem).post("/coupons/17").expect(200);
   await store.quit();
 }
