@@ -4,6 +4,8 @@
 #include "cli/input/scenario_file.hpp"
 #include "findings/diagnosis/diagnosis.hpp"
 #include "harness/analysis/source_lines.hpp"
+#include "harness/assess/experiments/director.hpp"
+#include "harness/directed/window_search.hpp"
 #include "harness/run.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
@@ -64,6 +66,8 @@ TEST_F(WindowLines, SLOW_AReplayThatDiffersGivesNoneAndSaysWhy) {
   file("app/main.py", python);
   ASSERT_EQ(lines_of("/usr/bin/python3 main.py"), "main.py:6 main.py:7 ");
   Outcome outcome = run(load_scenario(path("out/scenario.toml")).value(), {.trace = true});
+  directed::FreshRuns fresh = assess::fresh_runs({});
+  directed::test_cause(outcome, fresh);
   file("app/main.py", "import time; time.sleep(0.1)\n" + python);
   find_source_lines(outcome);
   const Diagnosis diagnosis = diagnose(outcome).value_or(Diagnosis{});
@@ -82,6 +86,8 @@ TEST_F(WindowLines, SLOW_AnInstalledApplicationHasThemInItsPackage) {
 TEST_F(WindowLines, NativeCodeHasThem) {
   if (!deployment::is_installed("eu-stack")) GTEST_SKIP() << "needs elfutils";
   const std::string source = file("app/main.cpp", R"(#include <netdb.h>
+#include "harness/assess/experiments/director.hpp"
+#include "harness/directed/window_search.hpp"
 #include <unistd.h>
 int main() {
   addrinfo* found;
