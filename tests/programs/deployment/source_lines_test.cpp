@@ -86,8 +86,6 @@ TEST_F(WindowLines, SLOW_AnInstalledApplicationHasThemInItsPackage) {
 TEST_F(WindowLines, NativeCodeHasThem) {
   if (!deployment::is_installed("eu-stack")) GTEST_SKIP() << "needs elfutils";
   const std::string source = file("app/main.cpp", R"(#include <netdb.h>
-#include "harness/assess/experiments/director.hpp"
-#include "harness/directed/window_search.hpp"
 #include <unistd.h>
 int main() {
   addrinfo* found;
