@@ -25,7 +25,7 @@ struct DataDifference {
 /// Of the differences of one run.
 constexpr std::size_t most_shown_differences = 3;
 
-/// What became of the usual fixes of a race when experiments applied them.
+/// Which of the usual fixes removed a race when experiments applied them.
 struct TriedFixes {
   std::string unique_key{};       // of an index that works: "(owner_id, name)"
   bool is_window_enough = false;  // for a lock, or for any other fix that only closes the window
