@@ -32,8 +32,8 @@ constexpr std::string_view overtakes_reply = "overtakes-reply";
 /// What a timer causes within this time, such as a cleanup on a new connection, comes "before" the
 /// call that was held back.
 constexpr Duration time_to_react = 10ms;
-/// A race that finds no timer ends within this time after its `amount`.
-constexpr Duration longest_search = 25ms;
+/// A race that finds no timer ends this long after its call and its `amount`.
+constexpr Duration search_without_timer = 21ms;
 
 }  // namespace timer_race
 }  // namespace lockstep

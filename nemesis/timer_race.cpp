@@ -19,8 +19,7 @@ using namespace timer_race;  // NOLINT(google-build-using-namespace)
 constexpr Duration just_before = 1us;
 /// A program needs a moment to get from its call to its wait.
 constexpr Duration first_look = 1ms;
-constexpr Duration second_look = 20ms;
-static_assert(first_look + second_look < longest_search);
+constexpr Duration second_look = search_without_timer - first_look;
 
 class TimerRace final : public sim::Interceptor, public std::enable_shared_from_this<TimerRace> {
  public:

@@ -183,7 +183,7 @@ PointFaults timer_races(const Point& point, const Profile& profile, const Scenar
   // A lease that runs out is a limit of the design, which other faults show.
   const Duration lease = type.lease_is_known ? type.lease * 17 / 20 - profile.work : usual_timeout;
   const Duration limit = type.renews ? std::max(lease, type.lease / 2) : lease;
-  if (limit <= timer_race::longest_search) return {};
+  if (limit <= timer_race::search_without_timer) return {};
   const auto race = [&](std::string_view detail) {
     return on_self("timer-race", rounded_up(std::min(limit, usual_timeout) + 100ms),
                    std::string(detail));

@@ -15,8 +15,11 @@ constexpr Duration jitter_of_timers = 5ms;
 /// A release, or a call that is let go, has taken effect after this time.
 constexpr Duration time_of_a_call = 5ms;
 
+/// A timer that is due at once makes a race shorter than the search for one. The call itself comes
+/// a moment after the start of the fault.
 bool has_found_timer(const Fault& race, Duration length) {
-  return length > Duration(race.amount) + timer_race::longest_search && length < race.lasts;
+  const Duration excess = length - Duration(race.amount) - timer_race::search_without_timer;
+  return (excess < 0ms || excess >= 1ms) && length < race.lasts;
 }
 
 /// Whether the call that was held back asked in vain for a lock that has no lease.
@@ -30,19 +33,28 @@ bool was_refused(const FaultSpan& race, const EventLog& log) {
   });
 }
 
-/// A late acquire does harm only if it gets the lock, which is rarely free under contention. So the
-/// same run is repeated with a call that waits on until the next release.
+/// Whether the hold was released during the race, and a rival had the lock when the call arrived.
+bool is_taken_again(std::vector<Belief>::const_iterator hold, const FaultSpan& race,
+                    const Record& record) {
+  return hold->from <= race.from && hold->to < race.to && std::next(hold) != record.beliefs.end() &&
+         std::next(hold)->from > hold->to && std::next(hold)->from <= race.to + time_of_a_call;
+}
+
+/// A late acquire or renewal does harm only if the lock is free, which is rare under contention. So
+/// the same run is repeated with a call that arrives just after a release.
 std::optional<Trial> race_until_lock_is_free(const Trial& trial, const Outcome& outcome,
-                                             const FaultSpan& race) {
+                                             const FaultSpan& race, bool is_renewal) {
   const Record& record = outcome.record;
   const Fault& fault = outcome.scenario.faults.at(race.fault);
   if (fault.detail != timer_race::call_after || !has_found_timer(fault, race.to - race.from) ||
-      !record.events || !was_refused(race, *record.events))
+      !record.events)
     return std::nullopt;
   const auto hold = std::ranges::find_if(record.beliefs, [&](const Belief& one) {
-    return one.to > race.to && one.end == BeliefEnd::released;
+    return one.to > (is_renewal ? race.from : race.to) && one.end == BeliefEnd::released;
   });
-  if (hold == record.beliefs.end()) return std::nullopt;
+  if (hold == record.beliefs.end() ||
+      !(is_renewal ? is_taken_again(hold, race, record) : was_refused(race, *record.events)))
+    return std::nullopt;
   Duration margin = time_of_a_call;
   if (const auto next = std::next(hold); next != record.beliefs.end() && next->from > hold->to)
     margin = std::min(margin, (next->from - hold->to) / 2);
@@ -57,8 +69,18 @@ std::optional<Trial> race_until_lock_is_free(const Trial& trial, const Outcome& 
   return late;
 }
 
-void add_further_races(const Attempt& made, Duration length, std::vector<Attempt>& further) {
+/// From the start of the race to the release of the hold around it. Zero if there is none.
+Duration rest_of_hold(const FaultSpan& race, const Record& record) {
+  const auto hold = std::ranges::find_if(record.beliefs, [&](const Belief& one) {
+    return one.from <= race.from && one.to > race.to && one.end == BeliefEnd::released;
+  });
+  return hold == record.beliefs.end() ? Duration() : hold->to - race.from;
+}
+
+void add_further_races(const Attempt& made, const FaultSpan& race, const Record& record,
+                       std::vector<Attempt>& further) {
   const Fault& fault = made.main.fault;
+  const Duration length = race.to - race.from;
   const bool holds_reply = fault.detail == timer_race::reply_after;
   if (!has_found_timer(fault, length) || (!holds_reply && fault.detail != timer_race::call_after))
     return;
@@ -69,29 +91,35 @@ void add_further_races(const Attempt& made, Duration length, std::vector<Attempt
         Duration(std::chrono::ceil<std::chrono::milliseconds>(skipped)).count();
     return next;
   };
-  const Duration until_timer = length - timer_race::time_to_react - jitter_of_timers;
+  const Duration until_timer =
+      std::max(length - timer_race::time_to_react - jitter_of_timers, Duration());
   add(holds_reply ? timer_race::reply_before : timer_race::call_before, until_timer);
   if (made.main.may_meet_renewal) {
     add(timer_race::overtakes_request, until_timer);
     add(timer_race::overtakes_reply, until_timer);
   }
-  if (made.main.earlier_timers + 1 < most_timers) ++add(fault.detail, length).main.earlier_timers;
+  const std::uint32_t timers = made.main.earlier_timers + 1;
+  if (timers < most_timers) ++add(fault.detail, length).main.earlier_timers;
+  // Other threads may have any number of timers between the last renewal and the end of the work.
+  const Duration rest = rest_of_hold(race, record);
+  if (timers == most_timers && made.main.position > 0 && rest > length && rest < fault.lasts)
+    ++add(fault.detail, rest - jitter_of_timers).main.earlier_timers;
 }
 
 }  // namespace
 
 std::vector<Trial> further_timer_races(const Trial& trial, const TrialRun& run) {
   std::vector<Attempt> further;
-  std::vector<Trial> late_acquires;
+  std::vector<Trial> late_calls;
   const std::size_t given = trial.scenario.faults.size();
   for (const FaultSpan& span : run.outcome.record.faults) {
     if (span.kind != FaultKindId::timer_race || span.fault < given ||
         span.to >= run.outcome.record.healed_at)
       continue;
-    add_further_races(trial.attempts.at(run.attempts_of_faults.at(span.fault - given)),
-                      span.to - span.from, further);
-    if (std::optional<Trial> late = race_until_lock_is_free(trial, run.outcome, span))
-      late_acquires.push_back(std::move(*late));
+    const Attempt& made = trial.attempts.at(run.attempts_of_faults.at(span.fault - given));
+    add_further_races(made, span, run.outcome.record, further);
+    if (auto late = race_until_lock_is_free(trial, run.outcome, span, made.main.position > 0))
+      late_calls.push_back(std::move(*late));
   }
   std::vector<Trial> trials;
   for (Attempt& attempt : further) {
@@ -105,7 +133,7 @@ std::vector<Trial> further_timer_races(const Trial& trial, const TrialRun& run) 
     }
     trials.back().attempts.push_back(std::move(attempt));
   }
-  std::ranges::move(late_acquires, std::back_inserter(trials));
+  std::ranges::move(late_calls, std::back_inserter(trials));
   return trials;
 }
 
