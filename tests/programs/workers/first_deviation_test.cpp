@@ -78,6 +78,20 @@ TEST_F(FirstDeviation, AClientWhoseLeaseAWaiterStartedDidHaveAGrant) {
   EXPECT_TRUE(found.fix.is_fencing);
 }
 
+TEST_F(FirstDeviation, AHolderIsNotBlamedForTheRefusalOfAnotherThread) {
+  hit_first_client("pause", 200ms, 4500ms);
+  const Diagnosis found = diagnosis_of("belief-exclusion", R"(
+acquire("job", "PX", 3000)
+in_threads(lambda _: redis("SET", "job", me, "NX", "PX", 3000), 1)
+say("holds", holder="main")
+time.sleep(2)
+say("releases", holder="main")
+release()
+)");
+  EXPECT_THAT(found.cause, Not(HasSubstr("did not get")));
+  EXPECT_EQ(found.assumption, Assumption::awake_holder);
+}
+
 TEST_F(FirstDeviation, AWriteWithoutAConditionGetsThatConditionAsItsFix) {
   hit_first_client("pause", 200ms, 800ms);
   const Diagnosis found = diagnosis_of("belief-exclusion", R"(
