@@ -39,6 +39,79 @@ void add_jvm_frame(const std::string& text, const std::vector<std::string>& sour
   add_outer_frame(std::move(frame), is_own, stack);
 }
 
+struct Goroutine {
+  bool is_in_syscall = false;
+  std::vector<SourceLine> frames{};
+};
+
+/// After the heading "goroutine 1 [select]:", each frame has a line with the function and its
+/// arguments, and an indented one with its place (src/runtime/traceback.go).
+std::vector<Goroutine> parse_goroutines(const std::string& log) {
+  std::vector<Goroutine> goroutines;
+  std::string call;
+  std::istringstream lines(log);
+  for (std::string time, line; std::getline(lines >> time, line);) {
+    line.erase(0, line.find_first_not_of(" \t"));
+    if (line.starts_with("goroutine "))
+      goroutines.push_back({.is_in_syscall = line.find("[syscall") != std::string::npos});
+    const std::size_t colon = line.rfind(".go:");
+    if (colon == std::string::npos || goroutines.empty()) {
+      call = line;
+      continue;
+    }
+    if (call.starts_with("created by ")) continue;
+    SourceLine& frame = goroutines.back().frames.emplace_back(
+        SourceLine{.file = line.substr(0, colon + 3), .function = call.substr(0, call.rfind('('))});
+    std::istringstream(line.substr(colon + 4)) >> frame.line;
+  }
+  return goroutines;
+}
+
+/// Empty if no goroutine is in that function.
+std::string file_of(std::string_view function, const std::vector<Goroutine>& goroutines) {
+  for (const Goroutine& goroutine : goroutines) {
+    const auto frame = std::ranges::find(goroutine.frames, function, &SourceLine::function);
+    if (frame != goroutine.frames.end()) return frame->file;
+  }
+  return "";
+}
+
+/// The path up to the version of a downloaded module; empty for any other file.
+std::string versioned_module_of(const std::string& file) {
+  const std::size_t version = file.find("@v");
+  return version == std::string::npos ? "" : file.substr(0, file.find('/', version));
+}
+
+/// A program's own code is the module of its `main`. After `go install`, that module is a download
+/// like the others. With -trimpath, a path begins with its module or its standard package.
+class GoSources {
+ public:
+  explicit GoSources(const std::vector<Goroutine>& goroutines)
+      : main_(file_of("main.main", goroutines)), runtime_(file_of("runtime.main", goroutines)) {}
+
+  void add(SourceLine frame, CallStack& stack) const {
+    const bool is_own = is_own_file(frame.file);
+    const std::string module = versioned_module_of(frame.file);
+    if (!is_own && !module.starts_with('/')) frame.library = module.substr(0, module.find('@'));
+    add_outer_frame(std::move(frame), is_own, stack);
+  }
+
+ private:
+  bool is_own_file(const std::string& file) const {
+    const std::string module = versioned_module_of(file);
+    if (module != versioned_module_of(main_)) return false;
+    if (!module.empty()) return true;
+    if (!main_.empty() && !main_.starts_with('/'))
+      return file.starts_with(main_.substr(0, main_.find('/') + 1));
+    const std::string standard = runtime_.substr(0, runtime_.rfind("runtime/"));
+    return !is_in_library(file) && !file.starts_with("/usr/") &&
+           (standard.empty() || !file.starts_with(standard));
+  }
+
+  std::string main_;
+  std::string runtime_;
+};
+
 }  // namespace
 
 /// A thread's heading has "nid=0x1f" or "nid=31".
@@ -57,31 +130,15 @@ std::vector<CallStack> threads_of_jvm(const std::string& log,
   return threads;
 }
 
-/// After the heading "goroutine 1 [select]:", each frame has a line with the function and its
-/// arguments, and an indented one with its place (src/runtime/traceback.go).
 std::vector<CallStack> goroutines_in(const std::string& log) {
-  std::vector<CallStack> goroutines;
-  std::string call;
-  std::istringstream lines(log);
-  for (std::string time, line; std::getline(lines >> time, line);) {
-    line.erase(0, line.find_first_not_of(" \t"));
-    if (line.starts_with("goroutine ")) {
-      const bool is_in_syscall = line.find("[syscall") != std::string::npos;
-      goroutines.push_back({.thread = is_in_syscall ? goroutine_in_syscall : 0});
-    }
-    const std::size_t colon = line.rfind(".go:");
-    if (colon == std::string::npos || goroutines.empty()) {
-      call = line;
-      continue;
-    }
-    if (call.starts_with("created by ")) continue;
-    SourceLine frame{.file = line.substr(0, colon + 3),
-                     .function = call.substr(0, call.rfind('('))};
-    std::istringstream(line.substr(colon + 4)) >> frame.line;
-    const bool is_own = !is_in_library(frame.file) && !frame.file.starts_with("/usr/");
-    add_outer_frame(std::move(frame), is_own, goroutines.back());
+  const std::vector<Goroutine> goroutines = parse_goroutines(log);
+  const GoSources sources(goroutines);
+  std::vector<CallStack> stacks;
+  for (const Goroutine& goroutine : goroutines) {
+    stacks.push_back({.thread = goroutine.is_in_syscall ? goroutine_in_syscall : 0});
+    for (const SourceLine& frame : goroutine.frames) sources.add(frame, stacks.back());
   }
-  return goroutines;
+  return stacks;
 }
 
 }  // namespace lockstep
