@@ -1,6 +1,6 @@
 #include "engine/recorded/replay_check.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -8,6 +8,7 @@
 
 #include "core/cut.hpp"
 #include "formats/text/unicode.hpp"
+#include "programs/deployment/recorded/request_values.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep {
@@ -97,6 +98,22 @@ ReplayDifference difference_of(const RecordedRequest& request, const ReplayedReq
           request.status / 100 == 3 ? "another redirect" : "another response with the same status"};
 }
 
+/// The fields whose values look like tokens, and are sent as they were recorded. A name that could
+/// be a secret itself is left out.
+deployment::Words unrenewed_tokens_of(const RecordedRequest& request) {
+  using Part = deployment::RequestValue::Part;
+  constexpr std::size_t shortest_token = 20;
+  deployment::Words names;
+  for (const deployment::RequestValue& value : deployment::values_of(request)) {
+    const bool is_url = deployment::has_part(value.value, "://");
+    if (value.part != Part::path && !value.has_placeholder() && !is_url &&
+        value.value.size() >= shortest_token && deployment::is_distinctive(value.value) &&
+        !value.name.empty() && !deployment::is_distinctive(value.name))
+      deployment::add_once(names, "`" + value.name + "`");
+  }
+  return names;
+}
+
 }  // namespace
 
 std::vector<ReplayDifference> differences_of(const RecordedRequests& requests,
@@ -108,12 +125,17 @@ std::vector<ReplayDifference> differences_of(const RecordedRequests& requests,
   return differences;
 }
 
-Gap obstacle_of(const ReplayDifference& difference) {
-  const char* const advice =
+Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request) {
+  std::string advice =
       difference.kind == DifferenceKind::unrecorded
           ? "Record until every response has arrived, and export with the content."
           : "Record from the prepared data, begin before the login, and export with the cookies "
             "and the content. The load's `headers` can replace an expired token.";
+  const deployment::Words tokens = unrenewed_tokens_of(request);
+  if (difference.kind != DifferenceKind::unrecorded && !tokens.empty()) {
+    advice.insert(0, fmt::format("No earlier response has the value of {}, so it was not renewed. ",
+                                 fmt::join(tokens, " or ")));
+  }
   return {GapKind::untested_request, "the replay got " + difference.text, advice};
 }
 

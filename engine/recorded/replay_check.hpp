@@ -30,6 +30,6 @@ std::vector<ReplayDifference> differences_of(
     const RecordedRequests& requests, const std::vector<directed::ReplayedRequest>& replayed);
 
 /// Why a request with this difference was not tested.
-Gap obstacle_of(const ReplayDifference& difference);
+Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request);
 
 }  // namespace lockstep

@@ -221,7 +221,7 @@ class RequestChoice {
         notes.ledger.settle(key_of(i), LedgerStatus::excused);
         add_endpoint(notes.endpoints, request.name, EndpointStatus::skipped);
       } else if (differences_[i]) {
-        note_untested(i, obstacle_of(differences_[i]));
+        note_untested(i, obstacle_of(differences_[i], request));
         if (replayed.summary.has_succeeded && replayed.uses_store()) unlike.push_back(i);
       } else if (replayed.summary.has_succeeded) {
         (replayed.uses_store() || !request.is_safe() ? alike : without_store).push_back(i);

@@ -53,6 +53,18 @@ TEST_F(RecordedChoice, ThousandsOfAlikeRequestsAreOneCaseWithTheLargestAmountNea
   EXPECT_EQ(all[0].choices.at(1), 699U);
 }
 
+TEST_F(RecordedChoice, AFailedReplayNamesTheTokenThatWasNotRenewed) {
+  const ReplayDifference refusal{ReplayDifference::Kind::status, "403 instead of 200"};
+  add(fmt::format(R"({{"verifier": "c2VjcmV0LTEyMzQ1Njc4OTAx", "csrf": "{}1}}", "note": "hello"}})",
+                  link_mark));
+  const std::string remedy = obstacle_of(refusal, recording.requests.back()).remedy;
+  EXPECT_THAT(remedy, testing::StartsWith("No earlier response has the value of `verifier`, so"));
+  EXPECT_THAT(remedy, testing::Not(testing::HasSubstr("c2Vj")));
+  add(R"({"note": "hello"})");
+  EXPECT_THAT(obstacle_of(refusal, recording.requests.back()).remedy,
+              testing::StartsWith("Record from"));
+}
+
 TEST_F(RecordedChoice, AnotherHeaderIsAnotherChoiceButAnExactRepeatIsNot) {
   for (const char* key : {"k1", "k1", "k2"}) add("{}", {{"x-once", key}});
   EXPECT_THAT(cases().at(0).choices, ElementsAre(0, 2));
