@@ -12,6 +12,7 @@
 #include "harness/analysis/source_lines.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/comparison_gaps.hpp"
+#include "harness/directed/races/tried_fixes.hpp"
 
 namespace lockstep {
 namespace {
@@ -140,23 +141,27 @@ std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,
                                    const assess::LockType& type, WorkerPool& pool) {
   const std::function<bool()> should_stop = CancellationScope::of_this_thread();
   std::vector<Finding>& found = races.result.findings;
-  const auto for_each_finding = [&](const std::function<void(Finding&)>& work) {
-    pool.for_each(found.size(), [&](std::size_t i) {
+  const auto for_first = [&](std::size_t count, const std::function<void(Finding&)>& work) {
+    const std::vector<std::size_t> order = order_of(found, false);
+    pool.for_each(std::min(count, order.size()), [&](std::size_t i) {
       const CancellationScope scope(should_stop);
-      work(found[i]);
+      work(found[order[i]]);
     });
   };
   directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
-  for_each_finding([&](Finding& race) {
+  for_first(found.size(), [&](Finding& race) {
     if (!is_bug(race)) directed::examine_race(race, *races.result.recorded, fresh);
   });
   for (Finding& race : found) {
     if (!is_bug(race)) add_serializable_verdict(race.run);
   }
-  const Finding* const first = found.empty() ? nullptr : &found[order_of(found, false).front()];
-  for_each_finding([&](Finding& race) {
-    if ((&race == first || job.shows_every_cause) && !CancellationScope::is_cancelled())
-      find_source_lines(race.run, job.bounds);
+  // If the budget ends, a reader needs the lines more than the lightest fix.
+  const std::size_t shown = job.shows_every_cause ? found.size() : 1;
+  for_first(shown, [&](Finding& race) {
+    if (!CancellationScope::is_cancelled()) find_source_lines(race.run, job.bounds);
+  });
+  for_first(shown, [&](Finding& race) {
+    if (!is_bug(race)) directed::try_changes_of_database(race.run, *races.result.recorded, fresh);
   });
   for (Finding& race : races.result.findings) {
     races.lacks_cause |= !race.run.experiment && races.result.was_cut_short;

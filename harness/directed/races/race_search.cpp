@@ -349,8 +349,9 @@ void examine_race(Finding& finding, const RecordedFlows& recorded, Experiments& 
   if (!CancellationScope::is_cancelled()) finding.race->consequences = std::move(consequences);
   if (!failed.experiment) return;
   Experiment experiment = *failed.experiment;
-  experiment.fixes = try_fixes(failed, recorded, runs, fresh);
-  if (CancellationScope::is_cancelled()) experiment.fixes = TriedFixes();
+  experiment.fixes =
+      TriedFixes{.is_window_enough = is_lock_over_window_enough(failed, recorded, runs) &&
+                                     !CancellationScope::is_cancelled()};
   failed.experiment = std::make_shared<const Experiment>(std::move(experiment));
 }
 

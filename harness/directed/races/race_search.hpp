@@ -74,7 +74,7 @@ struct RaceResult {
 /// The requests come from a run without faults.
 RaceResult find_races(const Outcome& busy, const RaceOptions& options, Experiments& fresh);
 
-/// Adds the consequences of a race that breaks no invariant, and the fixes that work for it.
+/// Adds the consequences of a race that breaks no invariant, and tries a lock over its window.
 void examine_race(Finding& finding, const RecordedFlows& recorded, Experiments& fresh);
 
 struct RaceEstimate {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "core/cancellation.hpp"
 #include "core/point.hpp"
 #include "findings/diagnosis/cause/window.hpp"
 #include "formats/protocols/sql_lookup.hpp"
@@ -98,24 +99,24 @@ class ChangedDatabase final : public Experiments {
 
 class FixTrials {
  public:
-  FixTrials(const Outcome& failed, const RecordedFlows& recorded, Experiments& fresh)
+  FixTrials(const Outcome& failed, const RecordedFlows& recorded, Experiments& runs)
       : scenario_(failed.scenario),
         experiment_(*failed.experiment),
         opening_(control_event(experiment_, opening_of(experiment_))),
         flows_(recorded.flows),
         recording_(recorded.recording),
-        fresh_(fresh) {}
+        runs_(runs) {}
 
   /// A lock over the window makes the rival come just before it, or just after it.
-  bool is_window_enough(Experiments& runs) const {
+  bool is_window_enough() const {
     Order order = order_in(scenario_);
     const std::vector<UnitStatement> statements =
         statements_of(*experiment_.control.record.events, experiment_.visits);
-    SerialOrders serial(recording_.filter(), runs, runs);
+    SerialOrders serial(recording_.filter(), runs_, runs_);
     for (const std::size_t position : {opening_of(experiment_), experiment_.last + 1}) {
       if (position >= statements.size() || experiment_.kind != Experiment::Kind::race) continue;
       order.stop = statements[position];
-      const Comparison found = serial.examine(runs.run_one(with_order(scenario_, order)));
+      const Comparison found = serial.examine(runs_.run_one(with_order(scenario_, order)));
       if (found.status == Status::unknown ||
           std::ranges::count(found.differences, experiment_.differences.front().object,
                              &DataDifference::object) > 0)
@@ -138,7 +139,7 @@ class FixTrials {
         std::ranges::none_of(std::views::iota(experiment_.first, experiment_.last + 1),
                              inserts_row))
       return "";
-    ChangedDatabase database(fresh_, *opening_, flows_.loads().size(),
+    ChangedDatabase database(runs_, *opening_, flows_.loads().size(),
                              {statement_for_index(key, opening_->protocol),
                               query_for_wider_indexes(opening_->protocol)});
     const Order empty{.loops = order_in(scenario_).loops, .late_work = 0s};
@@ -156,7 +157,7 @@ class FixTrials {
       return "";
     for (const char* level : {"REPEATABLE READ", "SERIALIZABLE"}) {
       ChangedDatabase database(
-          fresh_, *opening_, flows_.loads().size(),
+          runs_, *opening_, flows_.loads().size(),
           {fmt::format("ALTER SYSTEM SET default_transaction_isolation = '{}'", level),
            "SELECT pg_reload_conf()"});
       if (removes_race(database, 2)) return level;
@@ -224,17 +225,26 @@ class FixTrials {
   const Event* opening_;
   const Flows& flows_;
   const Recording& recording_;
-  Experiments& fresh_;
+  Experiments& runs_;
 };
 
 }  // namespace
 
-TriedFixes try_fixes(const Outcome& failed, const RecordedFlows& recorded, Experiments& runs,
-                     Experiments& fresh) {
+bool is_lock_over_window_enough(const Outcome& failed, const RecordedFlows& recorded,
+                                Experiments& runs) {
+  return FixTrials(failed, recorded, runs).is_window_enough();
+}
+
+void try_changes_of_database(Outcome& failed, const RecordedFlows& recorded, Experiments& fresh) {
+  if (!failed.experiment) return;
   const FixTrials trials(failed, recorded, fresh);
-  TriedFixes fixes{trials.unique_key(), trials.is_window_enough(runs)};
+  TriedFixes fixes = failed.experiment->fixes.value_or(TriedFixes());
+  fixes.unique_key = trials.unique_key();
   if (fixes.unique_key.empty()) fixes.isolation_level = trials.isolation_level();
-  return fixes;
+  if (CancellationScope::is_cancelled()) return;
+  Experiment experiment = *failed.experiment;
+  experiment.fixes = std::move(fixes);
+  failed.experiment = std::make_shared<const Experiment>(std::move(experiment));
 }
 
 }  // namespace lockstep::directed

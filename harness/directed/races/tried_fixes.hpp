@@ -7,8 +7,12 @@
 
 namespace lockstep::directed {
 
-/// `failed` must have an experiment. A change of the database gets a batch of its own from `fresh`.
-TriedFixes try_fixes(const Outcome& failed, const RecordedFlows& recorded, Experiments& runs,
-                     Experiments& fresh);
+/// `failed` must have an experiment.
+bool is_lock_over_window_enough(const Outcome& failed, const RecordedFlows& recorded,
+                                Experiments& runs);
+
+/// Adds an index or an isolation level that works to the fixes of the run's experiment, if it has
+/// one. Each change of the database gets a batch of its own from `fresh`.
+void try_changes_of_database(Outcome& failed, const RecordedFlows& recorded, Experiments& fresh);
 
 }  // namespace lockstep::directed
