@@ -33,13 +33,14 @@ std::string LibraryTester::command_for(const Library& library, const FaultColumn
   return fmt::format("{} --seed {} --runs 1", command, seed);
 }
 
-void LibraryTester::run_tests(const Library& library, bool is_failover,
+void LibraryTester::run_tests(const Library& library, bool is_failover, bool shows_reports,
                               const std::function<void(FinishedTest)>& on_test) {
   if (is_over() || std::ranges::count(columns_, is_failover, &FaultColumn::is_failover) == 0)
     return;
   LibraryJob job{
       .is_failover = is_failover,
       .has_all_faults = columns_.size() == fault_columns().size(),
+      .shows_reports = shows_reports,
       .first_seed = request_.seed,
       .seeds = request_.runs,
       .workers = static_cast<unsigned>(request_.workers),
@@ -77,7 +78,7 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
   // The failover is the shorter test, so a budget that ends early has covered more faults.
   for (const bool is_failover : {true, false}) {
     std::optional<FinishedTest> worst;
-    run_tests(library, is_failover, [&](FinishedTest finished) {
+    run_tests(library, is_failover, !request_.output.empty(), [&](FinishedTest finished) {
       add_cells(library, finished, is_failover, row);
       add_to_summary(finished, row);
       if (!worst || status_of(finished.report) < status_of(worst->report))
@@ -102,7 +103,7 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
 
 std::optional<ExitCode> LibraryTester::print_test(const Library& library) {
   std::optional<ExitCode> code;
-  run_tests(library, columns_.front()->is_failover(), [&](const FinishedTest& finished) {
+  run_tests(library, columns_.front()->is_failover(), true, [&](const FinishedTest& finished) {
     // A PASS would be about the runs without faults alone.
     if (cell_of(*columns_.front(), finished).cell.runs == 0) return;
     context_.terminal.out << test_output(finished, "", context_);

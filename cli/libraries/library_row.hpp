@@ -32,7 +32,7 @@ class LibraryTester {
 
  private:
   /// Does nothing if no column needs that test.
-  void run_tests(const deployment::Library& library, bool is_failover,
+  void run_tests(const deployment::Library& library, bool is_failover, bool shows_reports,
                  const std::function<void(FinishedTest)>& on_test);
   void add_cells(const deployment::Library& library, const FinishedTest& test, bool is_failover,
                  reports::LibraryRow& row);

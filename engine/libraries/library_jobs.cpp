@@ -139,6 +139,7 @@ bool test_library(const Library& library, const LibraryJob& job, JobObserver& ob
     const std::uint64_t seed = job.first_seed + i;
     TestJob test = job.is_failover ? failover_job(library, seed) : server_job(library, job, seed);
     test.workers = job.workers;
+    test.shows_report = job.shows_reports;
     test.command = job.command(seed);
     if (job.end != Clock::time_point::max()) test.budget = job.end - Clock::now();
     FinishedTest finished = run_test(test, observer);

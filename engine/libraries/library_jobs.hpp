@@ -16,6 +16,7 @@ struct LibraryJob {
   bool is_failover = false;  // Otherwise it tests `faults` against the library's server.
   std::set<FaultId> faults{};
   bool has_all_faults = false;
+  bool shows_reports = true;  // Otherwise only the library's row is shown.
   std::uint64_t first_seed = 1;
   std::uint64_t seeds = 1;
   unsigned workers = 0;

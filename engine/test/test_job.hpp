@@ -61,6 +61,7 @@ struct TestJob {
   Shard shard{};
   bool measures_margins = true;
   bool shows_every_cause = true;  // The short report has only that of its first risk.
+  bool shows_report = true;       // A row of a table needs neither a risk's cause nor coverage.
 
   std::string command{};  // runs the same test
   /// The fixes of a built-in lock need these two. The first is given a risk and a lock, and returns

@@ -146,7 +146,8 @@ class TestRun {
   /// Only a whole test without a bug says something about the code that it did not reach.
   Fact line_coverage(const assess::Findings& findings, const std::vector<Finding>& found) {
     if (job_.runs == 1 || !job_.selection.is_all || job_.shard.count > 1 || findings.was_stopped ||
-        job_.has_only_saved_runs || std::ranges::count(found, FindingKind::bug, &Finding::kind) > 0)
+        job_.has_only_saved_runs || !job_.shows_report ||
+        std::ranges::count(found, FindingKind::bug, &Finding::kind) > 0)
       return {};
     const TestProgress::Phase phase(progress_, "measuring the line coverage");
     return measure_line_coverage(findings.varied_runs.scenarios(), job_.bounds, pool_,
@@ -164,7 +165,7 @@ class TestRun {
     scope.reset();
     scope.emplace([this] { return has_used(explain_percent); });
     const TestProgress::Phase phase(
-        progress_, "trying later requests and fixes, and finding the source lines");
+        progress_, "trying later requests, finding the source lines, and trying fixes");
     return take_findings(races, job_, plan_->type(), pool_);
   }
 
@@ -280,8 +281,9 @@ class TestRun {
     const std::vector<std::size_t> order = order_of(findings, is_cluster());
     pool_.for_each(order.size(), [&](std::size_t i) {
       Investigation& one = *all[order[i]];
-      if (job_.shows_every_cause || !plan_->type().is_program || (i == 0 && is_open(one.finding())))
-        one.explain();
+      const bool is_shown =
+          job_.shows_every_cause || !plan_->type().is_program || (i == 0 && is_open(one.finding()));
+      if (job_.shows_report && is_shown) one.explain();
       one.measure_margin();
     });
   }
