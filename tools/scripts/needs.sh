@@ -58,7 +58,8 @@ python3-flask        | tests   | the example application's framework
 python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
 python3-django       | tests   | its test client is a load
-python3-fastapi      | tests   | so is that of FastAPI
+python3-djangorestframework | tests | so is that of Django REST framework
+python3-fastapi      | tests   | and that of FastAPI
 python3-httpx        | tests   | which that client uses
 python3-uvicorn      | tests   | serves that application
 python3-pytest       | tests   | runs its tests

@@ -12,6 +12,7 @@ from pathlib import Path
 LOCKSTEP = sys.argv.pop(1)
 PYTEST = "/usr/bin/python3 -m pytest -p no:cacheprovider -k"
 FLASK = "/usr/bin/gunicorn -b 0.0.0.0:8000 'coupons:with_flask()'"
+FASTAPI = "/usr/bin/python3 -m uvicorn --host 0.0.0.0 --factory coupons:with_fastapi"
 
 
 class Case(unittest.TestCase):
@@ -71,8 +72,22 @@ class Clients(Case):
         self.assert_races(self.result(), self.RACE)
 
     def test_that_of_fastapi_is_recorded(self):
-        self.write("/usr/bin/python3 -m uvicorn --host 0.0.0.0 --factory coupons:with_fastapi",
-                   f"{PYTEST} fastapi")
+        self.write(FASTAPI, f"{PYTEST} fastapi")
+        self.assert_races(self.result(), self.RACE)
+
+    def test_the_wsgi_transport_of_httpx_is_recorded(self):
+        self.write(FLASK, f"{PYTEST} wsgi")
+        self.assert_races(self.result(), self.RACE)
+
+    def test_the_asgi_transport_of_httpx_is_recorded(self):
+        self.write(FASTAPI, f"{PYTEST} asgi")
+        self.assert_races(self.result(), self.RACE)
+
+    def test_requests_to_a_second_port_are_raced(self):
+        # Only the second port has the coupons.
+        self.write(FLASK.replace("8000", "8001") + " & /usr/bin/python3 -m http.server 8000",
+                   "redis-cli set coupon:17 1 && sleep 1 && curl -sf localhost:8000/coupons.py && "
+                   "curl -sf -X POST localhost:8001/coupons/17")
         self.assert_races(self.result(), self.RACE)
 
     def test_supertest_is_recorded(self):

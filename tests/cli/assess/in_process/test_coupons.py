@@ -1,3 +1,5 @@
+import asyncio
+
 import coupons
 import pytest
 
@@ -21,3 +23,15 @@ def test_flask_counters():
 def test_fastapi_coupon():
     from fastapi.testclient import TestClient
     assert TestClient(coupons.with_fastapi()).post("/coupons/17").json()["result"] == "redeemed"
+
+
+def test_wsgi_transport():
+    import httpx
+    client = httpx.Client(transport=httpx.WSGITransport(app=coupons.with_flask()))
+    assert client.post("http://test/coupons/17").json()["result"] == "redeemed"
+
+
+def test_asgi_transport():
+    import httpx
+    client = httpx.AsyncClient(transport=httpx.ASGITransport(app=coupons.with_fastapi()))
+    assert asyncio.run(client.post("http://test/coupons/17")).json()["result"] == "redeemed"

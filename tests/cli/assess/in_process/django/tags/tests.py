@@ -1,5 +1,6 @@
 from django.contrib.auth.models import User
 from django.test import TestCase
+from rest_framework.test import APIClient
 
 from .models import Tag
 
@@ -20,5 +21,7 @@ class Tags(TestCase):
         self.assertEqual(Tag.objects.count(), 1)
 
     def test_the_api_adds_a_tag(self):
-        self.client.post("/api/tags", {"name": "red"})
+        client = APIClient()
+        client.force_authenticate(self.user)
+        client.post("/api/tags", {"name": "red"})
         self.assertEqual(Tag.objects.count(), 1)

@@ -1,6 +1,7 @@
 """A second tag makes each later request fail. A second visit does no harm."""
 from django.http import HttpResponse
 from django.urls import path
+from rest_framework.decorators import api_view
 
 from .models import Tag, Visit
 
@@ -16,4 +17,5 @@ def add_tag(request):
     return HttpResponse()
 
 
-urlpatterns = [path("visit", visit), path("tags", add_tag), path("api/tags", add_tag)]
+urlpatterns = [
+    path("visit", visit), path("tags", add_tag), path("api/tags", api_view(["POST"])(add_tag))]
