@@ -219,11 +219,13 @@ const Event* LockData::admission_of(const Belief& hold) const {
     return operation_of(*event, LockOperation::Kind::acquire) != nullptr ||
            operation_of(*event, LockOperation::Kind::renew) != nullptr;
   });
-  // Another thread or task may be refused between this one's grant and its `holds` line.
-  const ObservedGrant* const grant = hold.holder.empty() ? nullptr : grant_during(hold, record_);
-  if (grant != nullptr && attempt != own.rend() && !is_change(**attempt)) {
+  // A refusal may come between the grant and the `holds` line: that of another thread or task, or
+  // the late vote of a server that the majority did not need.
+  const ObservedGrant* const grant = grant_during(hold, record_);
+  if (grant != nullptr && attempt != own.rend() && !is_change(**attempt) &&
+      operation_of(**attempt, LockOperation::Kind::acquire, grant->key) != nullptr) {
     const Event* const acquire = &log.events[grant->hold.acquire];
-    if (is_same_kind(*acquire, **attempt) && std::ranges::count(own, acquire) > 0) return acquire;
+    if (std::ranges::count(own, acquire) > 0) return acquire;
   }
   const auto last = std::ranges::find_if(std::views::reverse(own), [&](const Event* event) {
     return attempt == own.rend() || !is_change(**attempt) || event == *attempt;

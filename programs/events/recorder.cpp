@@ -46,11 +46,17 @@ class EventRecorder::Link final : public protocols::EventSink {
         server_(server),
         number_(recorder.log_->connections.size()),
         observed_(recorder.log_->connections.emplace_back()) {
-    const std::string cluster = recorder.role_of(server.id()).cluster;
     observed_ = {.client = client.name(),
                  .server = server.name(),
-                 .store = cluster.empty() ? server.name() : cluster,
+                 .store = server.name(),
                  .origin = recorder.role_of(client.id()).origin};
+    recorder.note_contact(client.id(), server.id());
+    const std::string group = recorder.role_of(server.id()).cluster;
+    if (recorder.clusters_.contains(group)) {
+      observed_.store = group;
+    } else if (!group.empty()) {
+      recorder.connections_to_groups_[group].push_back(number_);
+    }
   }
 
   bool has_client_tap = false;
@@ -356,6 +362,13 @@ void EventRecorder::server_sends(NodeId client, NodeId server, Ports ports,
   if (is_finished_ || link == unaccepted_.end()) return;
   link->second->has_reported_replies = true;
   link->second->server_sends(bytes, {});
+}
+
+void EventRecorder::note_contact(NodeId from, NodeId to) {
+  const std::string group = role_of(from).cluster;
+  if (from == to || group.empty() || !clusters_.insert(group).second) return;
+  for (const std::size_t number : connections_to_groups_[group])
+    log_->connections[number].store = group;
 }
 
 Event& EventRecorder::store(Event event, const std::string& client, WorldTime now) {

@@ -20,7 +20,7 @@ class RedisCopy;
 
 struct NodeRole {
   ObservedConnection::Origin origin = ObservedConnection::Origin::application;
-  std::string cluster{};  // its name, if the node shares its data with other nodes
+  std::string cluster{};  // its name, if the node may share its data with other nodes
 };
 
 class EventRecorder {
@@ -43,6 +43,9 @@ class EventRecorder {
   std::unique_ptr<programs::Tap> tap(Env& env, const programs::ConnectionEnd& end);
   /// A simulated server has no tap, so this reports what it sends, at the moment of sending.
   void server_sends(NodeId client, NodeId server, Ports ports, std::string_view bytes);
+  /// Notes a connection or a datagram. The members of a group count as one store only once one of
+  /// them has contacted another node, because Redlock's servers are independent.
+  void note_contact(NodeId from, NodeId to);
   /// Adds a call on a file, or a line of output.
   void add(Env& env, Event event);
 
@@ -73,6 +76,8 @@ class EventRecorder {
   std::map<std::string, std::unique_ptr<RedisCopy>> copies_;  // by store
   std::map<NodeId, protocols::Transactions> transactions_;    // by client
   std::map<std::string, protocols::NatsBuckets> buckets_;     // by store
+  std::set<std::string> clusters_;                            // the groups that are one store
+  std::map<std::string, std::vector<std::size_t>> connections_to_groups_;  // until then
   std::set<Speaker> serving_;
   /// By node and protocol, the connections with which it forwards requests.
   std::map<std::pair<std::string, Protocol>, std::vector<std::size_t>> forwarding_;

@@ -50,6 +50,7 @@ void WorkerCluster::record_events() {
       return host_->record.cluster.groups.empty() ? clients_.contains(node)
                                                   : !role_of(node).cluster.empty();
     };
+    events_.note_contact(from, to);
     uses_datagrams_ |= from != to && is_peer(from) && is_peer(to);
   };
   programs_.on_disk_error = [this] { failed_disk_calls_.insert(now()); };

@@ -89,9 +89,14 @@ class GapFinder {
                             ? log_.events[*lock.release->committed_by]
                             : *lock.release);
     for (const ObservedGrant& grant : log_.grants) {
-      if (grant.hold.acquire != acquire.index || grant.key != operation.lock) continue;
+      // The grant of a majority has only its first vote as its acquire.
+      const Event& first = log_.events[grant.hold.acquire];
+      const bool is_later_vote = first.client == acquire.client && first.server != acquire.server &&
+                                 first.replied <= acquire.replied && acquire.sent < grant.to;
+      if (grant.key != operation.lock || (&first != &acquire && !is_later_vote)) continue;
       lock.grant = &grant;
       lock.name = grant.lock;
+      if (&first == &acquire) break;
     }
     return lock;
   }

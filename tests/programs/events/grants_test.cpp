@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checker/usage/lock_data.hpp"
 #include "tests/programs/events/test_network.hpp"
 
 namespace lockstep::events {
@@ -234,6 +235,66 @@ TEST_F(Grants, ATokenOfferedToSeveralServersNeedsAMajority) {
   const locks::InferredLocks locks = finish();
   ASSERT_THAT(locks.grants, SizeIs(1));
   EXPECT_EQ(log().events[locks.grants[0].hold.acquire].client, "app-2");
+}
+
+class Votes : public Grants {
+ protected:
+  void offer(const std::string& server, bool is_granted) {
+    exchange(connect("app-1", server), wire::resp({"SET", "k", "token", "NX", "EX", "60"}),
+             is_granted ? "+OK\r\n" : "$-1\r\n");
+  }
+
+  /// The index of the request that let app-1 into a hold, which it reports after its last request.
+  std::size_t admission(const std::string& holder = "") {
+    auto events = std::make_shared<EventLog>();
+    std::vector<ObservedGrant> grants = finish().grants;
+    *events = log();
+    events->grants = std::move(grants);
+    Record record;
+    record.processes = {"app-1"};
+    record.beliefs.resize(1);
+    Belief& hold = record.beliefs.front();
+    hold.lock = "k";
+    hold.holder = holder;
+    hold.from = events->events.back().answered;
+    record.events = events;
+    return LockData(record, {&hold}).admission_of(hold)->index;
+  }
+};
+
+TEST_F(Votes, MembersOfAGroupThatContactNobodyAreIndependentServers) {
+  for (const char* server : {"member-1", "member-2", "member-3"}) offer(server, true);
+  EXPECT_THAT(finish().grants, SizeIs(1));
+  EXPECT_EQ(log().connections.back().store, "member-3");
+}
+
+TEST_F(Votes, MembersThatContactEachOtherAreOneStoreEvenForEarlierConnections) {
+  offer("member-1", true);
+  connect("member-2", "member-1");
+  offer("member-3", false);
+  finish();
+  for (const Event& event : log().events)
+    EXPECT_EQ(log().connections.at(event.connection.value()).store, "member");
+}
+
+TEST_F(Votes, AHolderIsNotBlamedForALateRefusalThatItsMajorityDidNotNeed) {
+  offer("member-1", true);
+  offer("member-2", true);
+  offer("member-3", false);
+  EXPECT_EQ(admission(), 0U);
+}
+
+TEST_F(Votes, AHolderIsNotBlamedForTheRefusalOfAnotherThread) {
+  offer("redis", true);
+  offer("redis", false);
+  EXPECT_EQ(admission("main"), 0U);
+}
+
+TEST_F(Votes, AHolderWithoutAMajorityWasLetInByItsLastRefusal) {
+  offer("member-1", true);
+  offer("member-2", false);
+  offer("member-3", false);
+  EXPECT_EQ(admission(), 2U);
 }
 
 class Units : public Grants {

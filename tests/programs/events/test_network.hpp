@@ -23,12 +23,13 @@ class TestNetwork {
     redis::Session session{};
   };
 
-  /// Nodes whose names start with "app" are the application.
+  /// Nodes whose names start with "app" are the application, and those with "member" are a group.
   TestNetwork() {
     recorder_.role_of = [this](NodeId id) {
       using Origin = ObservedConnection::Origin;
-      return NodeRole{world_.node(id).name().starts_with("app") ? Origin::application
-                                                                : Origin::server};
+      const std::string& name = world_.node(id).name();
+      return NodeRole{name.starts_with("app") ? Origin::application : Origin::server,
+                      name.starts_with("member") ? "member" : ""};
     };
   }
 

@@ -78,20 +78,6 @@ TEST_F(FirstDeviation, AClientWhoseLeaseAWaiterStartedDidHaveAGrant) {
   EXPECT_TRUE(found.fix.is_fencing);
 }
 
-TEST_F(FirstDeviation, AHolderIsNotBlamedForTheRefusalOfAnotherThread) {
-  hit_first_client("pause", 200ms, 4500ms);
-  const Diagnosis found = diagnosis_of("belief-exclusion", R"(
-acquire("job", "PX", 3000)
-in_threads(lambda _: redis("SET", "job", me, "NX", "PX", 3000), 1)
-say("holds", holder="main")
-time.sleep(2)
-say("releases", holder="main")
-release()
-)");
-  EXPECT_THAT(found.cause, Not(HasSubstr("did not get")));
-  EXPECT_EQ(found.assumption, Assumption::awake_holder);
-}
-
 TEST_F(FirstDeviation, AWriteWithoutAConditionGetsThatConditionAsItsFix) {
   hit_first_client("pause", 200ms, 800ms);
   const Diagnosis found = diagnosis_of("belief-exclusion", R"(
@@ -141,6 +127,20 @@ work()
 )");
   EXPECT_EQ(found.mechanism, "refused");
   EXPECT_THAT(found.fix.text, IsEmpty());
+}
+
+TEST_F(FirstDeviation, TheLeaseOfAMajorityOfRealServersIsSaidToHaveExpired) {
+  scenario.programs.services = {"3x redis-server --protected-mode no"};
+  hit_first_client("pause", 200ms, 4500ms);
+  scenario.faults.back().when = {.step = "granted"};
+  const Diagnosis found = diagnosis_of("belief-exclusion", R"(
+def votes(request):
+    return [ask(f"redis-{n}", 6379, request + "\r\n") for n in (1, 2, 3)]
+while votes(f"SET job {me} NX PX 3000").count("+OK") < 2:
+    time.sleep(0.7)
+work(2)
+)");
+  EXPECT_EQ(found.mechanism, "expired") << found.cause;
 }
 
 TEST_F(FirstDeviation, FencingIsNotPrintedIfNoFaultTookTheLockAway) {
