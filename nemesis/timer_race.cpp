@@ -28,6 +28,7 @@ class TimerRace final : public sim::Interceptor, public std::enable_shared_from_
         client_(client),
         detail_(fault.detail.empty() ? reply_after : fault.detail),
         least_delay_(fault.amount),
+        end_without_timer_(world_.now() + least_delay_ + search_without_timer),
         limit_(limit),
         finish_(std::move(finish)) {}
 
@@ -101,7 +102,10 @@ class TimerRace final : public sim::Interceptor, public std::enable_shared_from_
     const std::optional<sim::ProgramTimer> timer = next_timer();
     if (!timer || timer->at >= limit_) {
       if (std::exchange(has_looked_in_vain_, true)) return end();
-      return then(world_.now() + second_look, &TimerRace::look);
+      // The plan recognizes a race without a timer by its exact length.
+      const bool is_first_search = end_without_timer_ - world_.now() > second_look - first_look;
+      return then(is_first_search ? end_without_timer_ : world_.now() + second_look,
+                  &TimerRace::look);
     }
     has_looked_in_vain_ = false;
     // The program may cancel the timer meanwhile, so it is looked up again.
@@ -125,6 +129,7 @@ class TimerRace final : public sim::Interceptor, public std::enable_shared_from_
   sim::Node& client_;
   std::string detail_;
   Duration least_delay_;
+  WorldTime end_without_timer_;
   WorldTime limit_;
   Finish finish_;
   Stage stage_ = Stage::awaits_call;

@@ -15,11 +15,8 @@ constexpr Duration jitter_of_timers = 5ms;
 /// A release, or a call that is let go, has taken effect after this time.
 constexpr Duration time_of_a_call = 5ms;
 
-/// A timer that is due at once makes a race shorter than the search for one. The call itself comes
-/// a moment after the start of the fault.
 bool has_found_timer(const Fault& race, Duration length) {
-  const Duration excess = length - Duration(race.amount) - timer_race::search_without_timer;
-  return (excess < 0ms || excess >= 1ms) && length < race.lasts;
+  return length != Duration(race.amount) + timer_race::search_without_timer && length < race.lasts;
 }
 
 /// Whether the call that was held back asked in vain for a lock that has no lease.
@@ -34,8 +31,8 @@ bool was_refused(const FaultSpan& race, const EventLog& log) {
 }
 
 /// Whether the hold was released during the race, and a rival had the lock when the call arrived.
-bool is_taken_again(std::vector<Belief>::const_iterator hold, const FaultSpan& race,
-                    const Record& record) {
+bool has_met_next_holder(std::vector<Belief>::const_iterator hold, const FaultSpan& race,
+                         const Record& record) {
   return hold->from <= race.from && hold->to < race.to && std::next(hold) != record.beliefs.end() &&
          std::next(hold)->from > hold->to && std::next(hold)->from <= race.to + time_of_a_call;
 }
@@ -53,7 +50,7 @@ std::optional<Trial> race_until_lock_is_free(const Trial& trial, const Outcome& 
     return one.to > (is_renewal ? race.from : race.to) && one.end == BeliefEnd::released;
   });
   if (hold == record.beliefs.end() ||
-      !(is_renewal ? is_taken_again(hold, race, record) : was_refused(race, *record.events)))
+      !(is_renewal ? has_met_next_holder(hold, race, record) : was_refused(race, *record.events)))
     return std::nullopt;
   Duration margin = time_of_a_call;
   if (const auto next = std::next(hold); next != record.beliefs.end() && next->from > hold->to)

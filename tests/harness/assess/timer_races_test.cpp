@@ -103,5 +103,9 @@ TEST(FurtherTimerRaces, DoNotFollowARaceThatFoundNoTimer) {
   EXPECT_THAT(races_after(8s), ElementsAre());
 }
 
+TEST(FurtherTimerRaces, FollowATimerThatEndedTheRaceJustAfterTheSearchForOne) {
+  EXPECT_FALSE(races_after(21'200us).empty());
+}
+
 }  // namespace
 }  // namespace lockstep::assess

@@ -57,8 +57,7 @@ TEST_F(InterruptedProgram, ACallTakesEffectAfterTheRequestsThatItsTimeoutCaused)
 TEST_F(InterruptedProgram, ARaceEndsAtOnceIfTheProgramHasNoTimer) {
   lines_of(race(timer_race::reply_after), "say('holds'); call(connect(), 'PING'); time.sleep(1)");
   const FaultSpan& span = outcome.record.faults.at(0);
-  EXPECT_EQ(std::chrono::floor<std::chrono::milliseconds>(span.to - span.from),
-            timer_race::search_without_timer);
+  EXPECT_EQ(span.to - span.from, timer_race::search_without_timer);
 }
 
 TEST_F(InterruptedProgram, ARaceSkipsTheEarlierTimersOfAnEventLoop) {
