@@ -241,8 +241,9 @@ TestJob with_recorded_loads(TestJob job, TestProgress& progress, RaceCache& cach
       job.has_only_saved_runs ? RecordedLoads()
                               : RecordingPreparation(job, *deployment, progress, cache).prepare();
   if (CancellationScope::is_cancelled()) {
-    job.recording = {.gaps = {{GapKind::out_of_time, "the test ended while it recorded its load",
-                               "Test again, which continues the analysis, or give it more time."}}};
+    job.recording = {
+        .gaps = {{GapKind::out_of_time, "the test ended while it recorded and analyzed its load",
+                  "Test again, which continues the analysis, or give it more time."}}};
   }
   base.programs.recorded = SharedLoads(deployment::sealed(loads, *deployment));
   if (!deployment->duration && !job.has_given_duration)

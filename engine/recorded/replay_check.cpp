@@ -7,6 +7,7 @@
 #include <map>
 
 #include "core/cut.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "formats/text/unicode.hpp"
 #include "programs/deployment/recorded/request_values.hpp"
 #include "programs/deployment/text.hpp"
@@ -125,16 +126,46 @@ std::vector<ReplayDifference> differences_of(const RecordedRequests& requests,
   return differences;
 }
 
-Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request) {
+std::string evidence_of(const ReplayDifference& difference, const RecordedRequest& request,
+                        const ReplayedRequest& replayed) {
+  constexpr std::size_t longest_quote = 100;
+  if (difference.kind == DifferenceKind::status) {
+    // A page would show only its head.
+    const bool is_readable = !replayed.error.empty() && !deployment::has_part(replayed.error, "</");
+    return request.is_http() && is_readable
+               ? "saying " + json_quoted(cut(replayed.error, longest_quote))
+               : "";
+  }
+  if (!request.response) return "";
+  const ResponseTerms recorded(request.response->begin(), request.response->end());
+  const auto only_in = [&](const ResponseTerms& one, const ResponseTerms& other) {
+    deployment::Words terms;
+    std::ranges::copy_if(one, std::back_inserter(terms), [&](const std::string& term) {
+      return kind_of_term(term) != TermKind::token && !other.contains(term) &&
+             !replayed.response.varying.contains(term);
+    });
+    return cut(fmt::to_string(fmt::join(terms, " ")), longest_quote);
+  };
+  const std::string added = only_in(replayed.response.terms, recorded);
+  return added.empty()
+             ? "without the words " + json_quoted(only_in(recorded, replayed.response.terms))
+             : "with the new words " + json_quoted(added);
+}
+
+Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request,
+                bool is_of_visit) {
   std::string advice =
-      difference.kind == DifferenceKind::unrecorded
+      !is_of_visit
+          ? "If the test has a mock or a setting of its own, give the application the same."
+      : difference.kind == DifferenceKind::unrecorded
           ? "Record until every response has arrived, and export with the content."
           : "Record from the prepared data, begin before the login, and export with the cookies "
             "and the content. The load's `headers` can replace an expired token.";
   const deployment::Words tokens = unrenewed_tokens_of(request);
   if (difference.kind != DifferenceKind::unrecorded && !tokens.empty()) {
-    advice.insert(0, fmt::format("No earlier response has the value of {}, so it was not renewed. ",
-                                 fmt::join(tokens, " or ")));
+    advice.insert(0,
+                  fmt::format("Lockstep found {} in no earlier response, so it was not renewed. ",
+                              fmt::join(tokens, " or ")));
   }
   return {GapKind::untested_request, "the replay got " + difference.text, advice};
 }

@@ -29,7 +29,12 @@ struct ReplayDifference {
 std::vector<ReplayDifference> differences_of(
     const RecordedRequests& requests, const std::vector<directed::ReplayedRequest>& replayed);
 
+/// What the replay's response said, such as `saying "name is taken"`. It may be empty.
+std::string evidence_of(const ReplayDifference& difference, const RecordedRequest& request,
+                        const directed::ReplayedRequest& replayed);
+
 /// Why a request with this difference was not tested.
-Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request);
+Gap obstacle_of(const ReplayDifference& difference, const RecordedRequest& request,
+                bool is_of_visit);
 
 }  // namespace lockstep

@@ -93,6 +93,10 @@ class RequestChoice {
     replay_.use(requests, std::move(groups));
   }
 
+  bool is_of_visit(const RecordedRequest& request) const {
+    return deployment_.loads[request.recording - 1].source->tests.empty();
+  }
+
   bool is_skipped(const RecordedRequest& request) const {
     const auto matches = [&](const std::string& pattern) {
       return pattern == request.name ||
@@ -153,9 +157,12 @@ class RequestChoice {
       if (!differences_[i] || differences_[i].kind == ReplayDifference::Kind::unrecorded ||
           is_skipped(all_[i]))
         continue;
+      // The response to a visit may repeat its secrets.
+      const std::string evidence =
+          is_of_visit(all_[i]) ? "" : evidence_of(differences_[i], all_[i], replayed_[i]);
       if (++count <= most_named)
-        named.push_back(fmt::format("request {} ({}) got {}", all_[i].position, all_[i].name,
-                                    differences_[i].text));
+        named.push_back(fmt::format("request {} ({}) got {}{}", all_[i].position, all_[i].name,
+                                    differences_[i].text, evidence.empty() ? "" : ", " + evidence));
     }
     if (named.empty()) return;
     notes.warnings.push_back(fmt::format(
@@ -221,7 +228,7 @@ class RequestChoice {
         notes.ledger.settle(key_of(i), LedgerStatus::excused);
         add_endpoint(notes.endpoints, request.name, EndpointStatus::skipped);
       } else if (differences_[i]) {
-        note_untested(i, obstacle_of(differences_[i], request));
+        note_untested(i, obstacle_of(differences_[i], request, is_of_visit(request)));
         if (replayed.summary.has_succeeded && replayed.uses_store()) unlike.push_back(i);
       } else if (replayed.summary.has_succeeded) {
         (replayed.uses_store() || !request.is_safe() ? alike : without_store).push_back(i);

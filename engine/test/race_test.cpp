@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <mutex>
 #include <ranges>
+#include <set>
 
 #include "core/cancellation.hpp"
 #include "core/scenario.hpp"
@@ -98,7 +100,7 @@ void search_races(TestedRaces& races, const TestJob& job, const assess::Findings
                   const RaceCache& cache, WorkerPool& pool, TestProgress& progress) {
   races.has_run = is_due(races, job, findings);
   if (!races.has_run) return;
-  const TestProgress::Phase phase(progress, "recording the requests");
+  const TestProgress::Phase phase(progress, "finding the data that each request uses");
   directed::RaceOptions options = races.options;
   for (const SavedRunOfTest& saved : job.saved_comparisons)
     options.saved.push_back(saved.trial.scenario);
@@ -108,12 +110,16 @@ void search_races(TestedRaces& races, const TestJob& job, const assess::Findings
     return assess::run_traced(scenario, job.bounds);
   };
   options.on_progress = [&](const directed::RaceProgress& now) { progress.update(now); };
+  std::mutex announcing;
+  std::set<std::string> announced;  // One overlap can have several races.
   options.on_finding = [&](const Finding& race) {
     if (races.options.on_finding) races.options.on_finding(race);
     const std::string& name = race.race->requests;
     progress.note_race(race.kind, name);
-    progress.announce(fmt::format("{} found: {} ({})", is_bug(race) ? "BUG" : "RISK", name,
-                                  rank_text(race_rank_of(race))));
+    const std::string line = fmt::format("{} found: {} ({})", is_bug(race) ? "BUG" : "RISK", name,
+                                         rank_text(race_rank_of(race)));
+    const std::lock_guard lock(announcing);
+    if (announced.insert(line).second) progress.announce(line);
   };
   directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
   races.result = directed::find_races(*findings.first_run, options, fresh);
@@ -141,7 +147,8 @@ std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,
                                    const assess::LockType& type, WorkerPool& pool) {
   const std::function<bool()> should_stop = CancellationScope::of_this_thread();
   std::vector<Finding>& found = races.result.findings;
-  const auto for_first = [&](std::size_t count, const std::function<void(Finding&)>& work) {
+  const auto for_leading_findings = [&](std::size_t count,
+                                        const std::function<void(Finding&)>& work) {
     const std::vector<std::size_t> order = order_of(found, false);
     pool.for_each(std::min(count, order.size()), [&](std::size_t i) {
       const CancellationScope scope(should_stop);
@@ -149,7 +156,7 @@ std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,
     });
   };
   directed::FreshRuns fresh = assess::fresh_runs(job.bounds);
-  for_first(found.size(), [&](Finding& race) {
+  for_leading_findings(found.size(), [&](Finding& race) {
     if (!is_bug(race)) directed::examine_race(race, *races.result.recorded, fresh);
   });
   for (Finding& race : found) {
@@ -157,10 +164,10 @@ std::vector<Finding> take_findings(TestedRaces& races, const TestJob& job,
   }
   // If the budget ends, a reader needs the lines more than the lightest fix.
   const std::size_t shown = job.shows_every_cause ? found.size() : 1;
-  for_first(shown, [&](Finding& race) {
+  for_leading_findings(shown, [&](Finding& race) {
     if (!CancellationScope::is_cancelled()) find_source_lines(race.run, job.bounds);
   });
-  for_first(shown, [&](Finding& race) {
+  for_leading_findings(shown, [&](Finding& race) {
     if (!is_bug(race)) directed::try_changes_of_database(race.run, *races.result.recorded, fresh);
   });
   for (Finding& race : races.result.findings) {

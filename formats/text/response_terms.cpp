@@ -108,16 +108,17 @@ std::string words_in_binary(std::string_view bytes) {
   return words;
 }
 
-/// The names that strftime prints in the C locale, and the words of "an hour ago".
+/// The names that strftime prints in the C locale, the words of "an hour ago", and the zone
+/// that remains of an ISO time in which the current time was marked.
 bool is_word_of_time(std::string_view word) {
   constexpr auto names = std::to_array<std::string_view>(
       {"january", "february", "march", "april", "may", "june", "july", "august", "september",
        "october", "november", "december", "monday", "tuesday", "wednesday", "thursday", "friday",
        "saturday", "sunday"});
   constexpr auto others = std::to_array<std::string_view>(
-      {"am",       "pm",     "a.m",  "p.m",   "gmt",       "utc",    "sept", "noon",
-       "midnight", "ago",    "now",  "just",  "yesterday", "today",  "a",    "an",
-       "few",      "second", "hour", "month", "week",      "minute", "day",  "year"});
+      {"am",   "pm",    "a.m",  "p.m",       "gmt",   "utc",  "sept", "noon", "midnight",
+       "ago",  "now",   "just", "yesterday", "today", "a",    "an",   "few",  "second",
+       "hour", "month", "week", "minute",    "day",   "year", "z"});
   const auto is_name = [&](std::string_view name) {
     return word == name || word == name.substr(0, 3);
   };

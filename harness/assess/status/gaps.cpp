@@ -250,7 +250,7 @@ Gap gap_of_early_end(const Findings& findings, const SearchScope& scope) {
             "Let it finish."};
   }
   return {GapKind::out_of_time,
-          findings.runs == 0 ? "the time budget ended during the first run"
+          findings.runs == 0 ? "the time budget ended before any run could be checked"
                              : "the time budget ended before all faults were tested",
           scope.more_time};
 }

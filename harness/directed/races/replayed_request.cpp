@@ -1,6 +1,6 @@
 #include "harness/directed/races/replayed_request.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
@@ -100,12 +100,17 @@ std::map<std::string, ResponseTerms> terms_of_responses(const UnitLog& log) {
   return responses;
 }
 
-std::string plain_body_of(const OrderedUnit& request, const UnitLog& log) {
-  const auto found = std::ranges::find_if(log.data, [&](const DataItem& item) {
-    return item.object == responses_object && item.fields.contains("body") &&
-           item.fields.at(request_field) == request_label(request);
-  });
-  return found == log.data.end() ? "" : found->fields.at("body");
+/// Of a JSON body, it has only the values.
+std::string body_text_of(const OrderedUnit& request, const UnitLog& log) {
+  std::vector<std::string> values;
+  for (const DataItem& item : log.data) {
+    if (item.object != responses_object || item.fields.at(request_field) != request_label(request))
+      continue;
+    for (const auto& [name, value] : item.fields) {
+      if (name.starts_with("body")) values.push_back(value);
+    }
+  }
+  return fmt::to_string(fmt::join(values, ", "));
 }
 
 /// The later parts of a key may be a user's name or a random word.
@@ -151,7 +156,7 @@ std::vector<ReplayedRequest> replayed_requests_of(const Outcome& serial,
     if (!run.unit.is_job()) {
       requests.push_back({.summary = std::move(summary),
                           .response = {std::move(responses[request_label(run.unit)])}});
-      if (run.was_refused) requests.back().error = plain_body_of(run.unit, *log.units);
+      if (run.was_refused) requests.back().error = body_text_of(run.unit, *log.units);
     } else if (summary.has_succeeded) {
       requests.back().jobs += summary.kind;
     }

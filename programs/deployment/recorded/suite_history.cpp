@@ -45,9 +45,9 @@ void SuiteHistory::add_call(const InProcessCall& call) {
 
 void SuiteHistory::add_statement(const Event& event, Exchange exchange) {
   if (is_sql(event.protocol)) follow_transaction(event);
-  if (!is_replayable(event)) return;
   const bool is_fixture = event.sent >= call_to_;
-  if (is_fixture && exchange.drops_tables) return undo_from(0);
+  if (is_fixture && exchange.drops_tables && event.result.is_ok()) return undo_from(0);
+  if (!is_replayable(event)) return;
   if (is_fixture && !exchange.request.method.empty()) {
     add({std::move(exchange)});
   } else if (is_fixture || !latest_call_) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "formats/protocols/output_line.hpp"
+#include "programs/deployment/text.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -14,7 +15,13 @@ bool ToolResult::has_started() const {
 }
 
 std::string ToolResult::describe() const {
-  return ending.describe() + (last_words.empty() ? "" : ": " + last_words);
+  // Tests that pass end with their summary, and the lines before it are often warnings.
+  const std::size_t last_line = succeeded() ? last_words.rfind(" | ") : std::string::npos;
+  const std::string_view words =
+      last_line == std::string::npos
+          ? std::string_view(last_words)
+          : stripped(std::string_view(last_words).substr(last_line), " |=");
+  return ending.describe() + (words.empty() ? "" : ": ") + std::string(words);
 }
 
 Task<Result<ToolResult>> ToolRunner::run(Env& env, programs::Program program) {

@@ -53,16 +53,30 @@ TEST_F(RecordedChoice, ThousandsOfAlikeRequestsAreOneCaseWithTheLargestAmountNea
   EXPECT_EQ(all[0].choices.at(1), 699U);
 }
 
+TEST_F(RecordedChoice, AFailedReplayQuotesWhatWasNewInItsResponse) {
+  directed::ReplayedRequest& replayed = add("{}");
+  RecordedRequest& request = recording.requests.back();
+  request.response = {"body", "paid"};
+  replayed.response.terms = {"body", "declined", "a1b2"};
+  EXPECT_EQ(evidence_of({ReplayDifference::Kind::response}, request, replayed),
+            R"(with the new words "declined")");
+  replayed.error = "name is taken";
+  EXPECT_EQ(evidence_of({ReplayDifference::Kind::status}, request, replayed),
+            R"(saying "name is taken")");
+}
+
 TEST_F(RecordedChoice, AFailedReplayNamesTheTokenThatWasNotRenewed) {
   const ReplayDifference refusal{ReplayDifference::Kind::status, "403 instead of 200"};
   add(fmt::format(R"({{"verifier": "c2VjcmV0LTEyMzQ1Njc4OTAx", "csrf": "{}1}}", "note": "hello"}})",
                   link_mark));
-  const std::string remedy = obstacle_of(refusal, recording.requests.back()).remedy;
-  EXPECT_THAT(remedy, testing::StartsWith("No earlier response has the value of `verifier`, so"));
+  const std::string remedy = obstacle_of(refusal, recording.requests.back(), true).remedy;
+  EXPECT_THAT(remedy, testing::StartsWith("Lockstep found `verifier` in no earlier response, so"));
   EXPECT_THAT(remedy, testing::Not(testing::HasSubstr("c2Vj")));
   add(R"({"note": "hello"})");
-  EXPECT_THAT(obstacle_of(refusal, recording.requests.back()).remedy,
+  EXPECT_THAT(obstacle_of(refusal, recording.requests.back(), true).remedy,
               testing::StartsWith("Record from"));
+  EXPECT_THAT(obstacle_of(refusal, recording.requests.back(), false).remedy,
+              testing::StartsWith("If the test has a mock"));
 }
 
 TEST_F(RecordedChoice, AnotherHeaderIsAnotherChoiceButAnExactRepeatIsNot) {

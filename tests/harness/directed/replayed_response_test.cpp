@@ -29,6 +29,18 @@ TEST(ReplayedResponse, AnEmptyObjectSaysNoMoreThanAnEmptyBody) {
   EXPECT_NE(terms_in("{}", "body.errors"), terms_of_response({}));
 }
 
+TEST(ReplayedResponse, TheCurrentTimeIsNoErrorInAnyZone) {
+  const WallTime now{1'700'000'000s};
+  for (const std::string time : {"2023-11-14T22:13:20Z", "2023-11-14T22:13:20.000Z",
+                                 "2023-11-14T23:13:20+01:00", "2023-11-14 22:13:20 UTC"}) {
+    const std::string recorded = R"({"created": ")" + time + R"("})";
+    std::string replayed = recorded;
+    deployment::mark_current_times(replayed, now, now + 1s);
+    ASSERT_NE(replayed, recorded);
+    EXPECT_TRUE(matches_body(recorded, {terms_in(replayed)})) << time;
+  }
+}
+
 TEST(ReplayedResponse, AnErrorIsNoticedInEachFormatAndRole) {
   const std::string menu = "<nav>Home Shop Cart Orders Account Help Contact Log in</nav>";
   const BodyPairs pairs{

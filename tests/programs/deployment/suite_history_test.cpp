@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "formats/protocols/sql_statement.hpp"
+#include "programs/deployment/recorded/fixture_statements.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -21,7 +22,10 @@ class RolledBackTests : public testing::Test {
       event.connection = event.transaction = 0;
       if (event.name == "ROLLBACK") event.locks = {{LockOperation::Kind::release}};
       event.sent = now_ += 1ms;
-      history_.add_statement(event, {"db", {.method = std::string(sql_method), .body = sql}});
+      history_.add_statement(
+          event, event.name == "DROP"
+                     ? exchange_in_prepared_database(event, {})
+                     : Exchange{"db", {.method = std::string(sql_method), .body = sql}});
     }
   }
 
@@ -71,6 +75,15 @@ TEST_F(RolledBackTests, HaveNoStatementAboutASavepointAsAFixture) {
   send({"BEGIN", "SAVEPOINT one", "ROLLBACK TO SAVEPOINT one", "RELEASE SAVEPOINT one"});
   call("only");
   EXPECT_THAT(requests(), testing::ElementsAre("only"));
+}
+
+TEST_F(RolledBackTests, NeedNothingFromBeforeTheirTablesWereDropped) {
+  call("first");
+  send({"DROP INDEX by_name"});
+  call("second");
+  send({"DROP TABLE a"});
+  call("third");
+  EXPECT_THAT(requests(), testing::ElementsAre("first", "second after first", "third"));
 }
 
 TEST_F(RolledBackTests, KeepARequestThatRollsBackItsOwnWork) {
