@@ -20,6 +20,7 @@ struct HttpTests {
   std::size_t files = 0;
   std::size_t all_files = 0;  // of its kind, if the command runs only some
   bool is_in_process = false;
+  Words database_variables{};  // from which the tests read the URL of a database of their own
 
   bool takes_address() const { return !options.empty() || !variables.empty(); }
 };

@@ -88,6 +88,25 @@ void add_python_clients(const ProjectTree& tree, std::vector<HttpTests>& suites)
   suites.push_back(std::move(tests));
 }
 
+/// A script that names its own tests would run them beside the chosen ones, so they are left out.
+std::string npm_command_for(const ProjectTree& tree, const std::string& name, const Words& files) {
+  const Variables scripts = npm_scripts(tree);
+  const std::string& script = *deployment::value_in(scripts, name);
+  const Words words = deployment::split_at(script, ' ');
+  Words rest;
+  for (const std::string& word : words) {
+    const std::string path(deployment::stripped(word, "'\""));
+    const bool is_of_option =
+        !rest.empty() && rest.back().starts_with('-') && std::ranges::count(tree.files(), path) > 0;
+    const bool names_tests =
+        belongs_to_tests(path + "/") && (tree.has(path) || has_part(path, "*"));
+    if (rest.empty() || is_of_option || !names_tests) rest.push_back(word);
+  }
+  if (rest == words || has_any(script, {"&", ";", "|"}))
+    return command_with(fmt::format("npm run {} --", shell_word(name)), files);
+  return with_path("node_modules/.bin", command_with(fmt::to_string(fmt::join(rest, " ")), files));
+}
+
 void add_supertest(const ProjectTree& tree, std::vector<HttpTests>& suites) {
   std::vector<ClientFile> files;
   for (const std::string& file : tree.files()) {
@@ -106,16 +125,35 @@ void add_supertest(const ProjectTree& tree, std::vector<HttpTests>& suites) {
   Words chosen;
   HttpTests tests = suite_of(files, chosen);
   tests.command = "npm run " + shell_word(script);
-  if (tests.files < tests.all_files) tests.command = command_with(tests.command + " --", chosen);
+  if (tests.files < tests.all_files) tests.command = npm_command_for(tree, script, chosen);
   if (installed_tool(tree, "npm").empty()) tests.missing_tool = "npm";
   suites.push_back(std::move(tests));
+}
+
+/// Without such a variable, the tests usually fall back to SQLite, where their fixtures are unseen.
+Words database_variables_of_tests(const ProjectTree& tree) {
+  static const std::regex variable(
+      R"(env[\w.]*[ (\["']*\b((?:\w*_)?(?:DATABASE|DB)_(?:URL|URI|DSN))\b)");
+  Words names;
+  for (const std::string& file : tree.files()) {
+    if (!belongs_to_tests(file) || !has_any(name_of(file) + "/", {".py/", "js/", ".ts/"})) continue;
+    std::string text = tree.text(file);
+    for (std::size_t at = text.find("(\n"); at != std::string::npos; at = text.find("(\n", at))
+      text.erase(++at, 1);  // A long call has its argument in the next line.
+    for (const Words& match : matches_in(text, "env", variable))
+      deployment::add_once(names, match.front());
+  }
+  return names;
 }
 
 }  // namespace
 
 void add_in_process_tests(const ProjectTree& tree, std::vector<HttpTests>& suites) {
+  const std::size_t first = suites.size();
   add_python_clients(tree, suites);
   add_supertest(tree, suites);
+  for (std::size_t i = first; i < suites.size(); ++i)
+    suites[i].database_variables = database_variables_of_tests(tree);
 }
 
 }  // namespace lockstep::drafting

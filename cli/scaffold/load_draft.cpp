@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/scaffold/app_draft.hpp"
+#include "cli/scaffold/frameworks.hpp"
 #include "programs/deployment/config/openapi.hpp"
 #include "programs/deployment/recorded/har_file.hpp"
 
@@ -31,6 +32,17 @@ void offer_visits(const ProjectTree& tree, std::uint16_t port, AppDraft& draft) 
       draft.loads.push_back(
           {"har", file, "prepare or init must create the accounts that this visit uses"});
     }
+  }
+}
+
+/// The tests have the application's variables already.
+void add_database_of_tests(const HttpTests& tests, const DraftVariables& known, DraftLoad& load) {
+  const auto url = std::ranges::find_if(known, [](const DraftVariable& one) {
+    return has_part(one.value, "://") && !sql_kind_in(one.value).empty();
+  });
+  for (const std::string& name : tests.database_variables) {
+    if (url != known.end() && std::ranges::count(known, name, &DraftVariable::name) == 0)
+      load.variables.emplace_back(name, url->value);
   }
 }
 
@@ -80,8 +92,10 @@ void draft_loads(const ProjectTree& tree, const std::vector<HttpTests>& suites, 
   if (target == nullptr) return;
   const std::uint16_t port = std::max(target->port, target->compose_port);
   offer_visits(tree, port, draft);
-  for (std::size_t i = 0; i < std::min(suites.size(), most_offers_of_a_kind); ++i)
+  for (std::size_t i = 0; i < std::min(suites.size(), most_offers_of_a_kind); ++i) {
     draft.loads.push_back(load_of_tests(suites[i], port));
+    add_database_of_tests(suites[i], target->guessed_variables, draft.loads.back());
+  }
   std::ranges::stable_partition(draft.loads, &DraftLoad::can_run);
 }
 

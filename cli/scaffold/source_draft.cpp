@@ -64,8 +64,8 @@ class VariableDraft {
   DraftVariables take() && {
     for (const auto& [name, value] : layout_.defaults) set_default(name, value, needed);
     if (!layout_.names_all_services) {
-      for (const std::string& name : project_.hints.variables) add_url(name, true);
-      for (const auto& [name, value] : project_.variables) add_url(name, false);
+      for (const std::string& name : project_.hints.variables) add_url(name, true, read);
+      for (const auto& [name, value] : project_.variables) add_url(name, false, read);
     }
     add_database_variables();
     if (layout_.names_all_services) return std::move(added_);
@@ -73,7 +73,8 @@ class VariableDraft {
     for (const std::string& name : project_.hints.variables) add_part(name, with_url);
     for (const std::string& name : project_.hints.quoted_names) {
       const ServiceKind* const kind = kind_in_words(deployment::split_at(name, '_'), draft_);
-      if (kind != nullptr && !is_connected(*kind)) add_url(name, false);
+      if (kind != nullptr && !is_connected(*kind))
+        add_url(name, false, "the code has this name, which may be a variable or only a setting");
     }
     add_database_choice();
     add_hard_coded_settings();
@@ -97,6 +98,13 @@ class VariableDraft {
            !deployment::value_in(project_.variables, name)->starts_with("sqlite");
   }
 
+  /// An env file often shows an optional variable in a comment.
+  bool has_web_address_as_example(const std::string& name) const {
+    return std::ranges::any_of(project_.tree.entries_of(""), [&](const std::string& file) {
+      return has_part(file, "env") && has_part(project_.tree.text(file), name + "=http");
+    });
+  }
+
   bool is_connected(const ServiceKind& kind) const {
     return std::ranges::count(connected_, kind.protocol) > 0;
   }
@@ -115,18 +123,18 @@ class VariableDraft {
     return own != nullptr ? *own : kind.example_url;
   }
 
-  void add_url(const std::string& name, bool may_add_service) {
+  void add_url(const std::string& name, bool may_add_service, const char* guess) {
     const Words parts = deployment::split_at(name, '_');
     if (!is_any_of(parts.back(), {"URL", "URI", "DSN"})) return;
     const ServiceKind* const kind = kind_in_words(parts, draft_);
-    if (kind == nullptr) return;
+    if (kind == nullptr || has_web_address_as_example(name)) return;
     if (has_address(name)) return connected_.push_back(kind->protocol);
     if (may_add_service) add_guessed_service(kind->names.front(), "the code reads " + name, draft_);
     const DraftService* const service = service_like(*kind, draft_);
     if (service == nullptr ||
         deployment::find_service_kind(service->kind)->protocol != kind->protocol)
       return;
-    set(name, url_of(*kind), read);
+    set(name, url_of(*kind), guess);
     connected_.push_back(kind->protocol);
   }
 

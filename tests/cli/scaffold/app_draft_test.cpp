@@ -263,6 +263,34 @@ TEST_F(AppDrafts, GoAndNpmTestsCountOnlyIfTheyNeedARunningServer) {
   EXPECT_THAT(draft(), HasSubstr("npm run test:api"));
 }
 
+TEST_F(AppDrafts, TestsWithAVariableForTheirOwnDatabaseGetThatOfTheApplication) {
+  put_django();
+  put({{"shop/settings.py", "import psycopg\nos.getenv('DATABASE_URL')\n"},
+       {"tests/test_cart.py",
+        "import django.test\nos.environ.get(\n  'TEST_DB_URI', 'sqlite://')\nclient.post('/')"}});
+  EXPECT_THAT(draft(), HasSubstr("\nenv.TEST_DB_URI = \"postgres"));
+}
+
+TEST_F(AppDrafts, AVariableWhoseExampleIsAWebAddressNamesNoDatabase) {
+  put_django();
+  put({{"shop/settings.py", "import psycopg\nos.getenv('CATALOG_DB_URL')\n"}});
+  EXPECT_THAT(draft(), HasSubstr("CATALOG_DB_URL"));
+  put({{".env.example", "#CATALOG_DB_URL=https://shop.example/\n"}});
+  EXPECT_THAT(draft(), Not(HasSubstr("CATALOG_DB_URL")));
+}
+
+TEST_F(AppDrafts, AScriptThatNamesItsOwnTestsRunsOnlyTheChosenOnes) {
+  install(".tools", {"npm"});
+  std::string many = "require('supertest')";
+  for (int i = 0; i < 40; ++i) many += "\nr.post('/')";
+  put({{"package.json", R"({"scripts": {"start": "node app.js",
+         "test": "mocha -r test/setup.js test/api --recursive"}})"},
+       {"test/setup.js", ""},
+       {"test/api/a.js", "require('supertest')(app).post('/')"},
+       {"test/api/b.js", many}});
+  EXPECT_THAT(draft(), HasSubstr("mocha -r test/setup.js --recursive test/api/a.js\""));
+}
+
 TEST_F(AppDrafts, AToolIsTheLoadOnlyIfItIsInstalled) {
   put({{"docs/swagger.yaml", "swagger: '2.0'\nbasePath: /v1\npaths: {/orders: {post: {}}}\n"},
        {"a.hurl", "POST {{host}}/orders\n"},
