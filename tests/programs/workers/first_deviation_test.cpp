@@ -3,6 +3,7 @@
 
 #include "findings/diagnosis/diagnosis.hpp"
 #include "harness/analysis/counterfactual.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "tests/programs/workers/workers.hpp"
 
 namespace lockstep {
@@ -129,16 +130,18 @@ work()
   EXPECT_THAT(found.fix.text, IsEmpty());
 }
 
-TEST_F(FirstDeviation, TheLeaseOfAMajorityOfRealServersIsSaidToHaveExpired) {
+TEST_F(FirstDeviation, TheLeaseOfAMajorityExpiresAlthoughTheLastServerRefusedIt) {
+  deployment::add_deployment_lock();
+  scenario.lock = scenario.workload = deployment_lock;
   scenario.programs.services = {"3x redis-server --protected-mode no"};
-  hit_first_client("pause", 200ms, 4500ms);
-  scenario.faults.back().when = {.step = "granted"};
   const Diagnosis found = diagnosis_of("belief-exclusion", R"(
 def votes(request):
     return [ask(f"redis-{n}", 6379, request + "\r\n") for n in (1, 2, 3)]
+ask("redis-3", 6379, "SET job stale NX PX 9000\r\n")
 while votes(f"SET job {me} NX PX 3000").count("+OK") < 2:
     time.sleep(0.7)
-work(2)
+work(5)
+votes("DEL job")
 )");
   EXPECT_EQ(found.mechanism, "expired") << found.cause;
 }
